@@ -1,7 +1,6 @@
 /** A program: what runs in a container. The container plays the kernel, and calls the program's handlers. */
 
-import type { FileError } from '../../kernel/files/file-system.ts';
-import type { FileStatus } from '../../kernel/files/inodes.ts';
+import type { FileError, FileStatus } from '../../kernel/files/inodes.ts';
 import type { MountStatus } from '../../kernel/files/mounts.ts';
 import type { ProcessUser } from '../../kernel/files/users.ts';
 import type { CommandAnswer } from '../../protocol/messages/container.ts';

@@ -12,6 +12,7 @@ import {
 import { pageBytes, textOf } from '../../protocol/files/pages.ts';
 import { isSystemImage } from './image-users.ts';
 import {
+  type FileError,
   type FileStore,
   formatAttributes,
   type Inode,
@@ -23,21 +24,6 @@ import {
 } from './inodes.ts';
 import { isInMemory, joinPath, type MountPoint, mountAt } from './mounts.ts';
 import { type ContainerUser, containerUser } from './users.ts';
-
-/** Why Linux refuses something with a file. */
-export type FileError =
-  | 'Permission denied'
-  | 'Operation not permitted'
-  | 'Read-only file system'
-  | 'No such file or directory'
-  | 'File exists'
-  | 'Is a directory'
-  | 'Not a directory'
-  | 'Directory not empty'
-  | 'Device or resource busy'
-  | 'No space left on device'
-  | 'Invalid argument'
-  | 'Too many levels of symbolic links';
 
 /** Where a path leads. */
 interface Found {
@@ -173,6 +159,12 @@ export class FileSystem {
     if (found.inode !== undefined) return 'File exists';
     if (target === undefined && found.parent !== undefined && this.isFull(found.path)) return noSpace;
     return this.#create(found, target === undefined ? { type: 'directory', mode } : { type: 'link', mode, target });
+  }
+
+  /** Makes the name of a Unix socket. */
+  makeSocket(path: string, mode: number): FileError | undefined {
+    const found = this.#walk(path, true);
+    return found.inode === undefined ? this.#create(found, { type: 'socket', mode }) : 'File exists';
   }
 
   /** Removes a file, a link or an empty directory. */

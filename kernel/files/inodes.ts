@@ -8,6 +8,21 @@ import { folderPath } from '../../protocol/messages/volume-files.ts';
 import { toRfc3339 } from '../../protocol/time.ts';
 import { itemAt, joinPath, type MountPoint, mountAt, mountPointsOf, pathBelow, pathsInContainer } from './mounts.ts';
 
+/** Why Linux refuses something with a file. */
+export type FileError =
+  | 'Permission denied'
+  | 'Operation not permitted'
+  | 'Read-only file system'
+  | 'No such file or directory'
+  | 'File exists'
+  | 'Is a directory'
+  | 'Not a directory'
+  | 'Directory not empty'
+  | 'Device or resource busy'
+  | 'No space left on device'
+  | 'Invalid argument'
+  | 'Too many levels of symbolic links';
+
 /** The stored files of a container, without links or permissions. */
 export interface FileStore {
   readonly config: ContainerConfig;
@@ -45,9 +60,9 @@ export interface FileStatus {
   readonly modifiedMs: number;
 }
 
-/** A file, directory, link or device. */
+/** A file, directory, link, device, or the name of a Unix socket. */
 export interface Inode extends Omit<FileStatus, 'type'> {
-  readonly type: FileStatus['type'] | 'link';
+  readonly type: FileStatus['type'] | 'link' | 'socket';
   /** Where a link leads. */
   readonly target?: string;
   /** Its real mode and owner are not known, so they deny nothing. */
@@ -79,6 +94,7 @@ function parseAttributes(text: string, size: number): Inode {
     isAssumed: fields[5] === '1',
     size,
   };
+  if (type === 'socket') return { ...inode, size: 0 };
   if (type !== 'link') return inode;
   const target = fields.slice(6).join(' ');
   return { ...inode, target, size: target.length };
@@ -91,7 +107,7 @@ export function formatMode({ type, mode }: Pick<Inode, 'type' | 'mode'>): string
     if (letter !== 'x' || !(mode & (0o4000 >> (i / 3)))) return isSet ? letter : '-';
     return (i === 8 ? 'Tt' : 'Ss').charAt(isSet ? 1 : 0);
   });
-  return { file: '-', directory: 'd', link: 'l', device: 'c' }[type] + letters.join('');
+  return { file: '-', directory: 'd', link: 'l', device: 'c', socket: 's' }[type] + letters.join('');
 }
 
 const directoryBytes = 4096;

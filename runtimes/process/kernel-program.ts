@@ -1,19 +1,24 @@
-/** A runtime's program as a program of containers: each event becomes a frame, and the program runs until it is idle. */
+/** A runtime's program as a program of containers: each event goes to the kernel or becomes a frame, and the program runs until it is idle. */
 
 import type { BuiltInProgram } from '../../actors/programs/built-in-program.ts';
+import type { Socket } from '../../actors/programs/program.ts';
+import { expire } from '../../kernel/calls/waits.ts';
+import { handleLockReply } from '../../kernel/files/file-locks.ts';
+import { endSync } from '../../kernel/kernel-state.ts';
+import { handleClosed, handleData, handleOpened, handleWritable } from '../../kernel/sockets/arrivals.ts';
 import type { WithNote } from '../../protocol/message.ts';
 import type { LocksChecked } from '../../protocol/messages/container.ts';
 import { apiHandlers, isApiNote } from '../api/api-client.ts';
-import { handleLockReply } from './files/file-locks.ts';
-import { datagramFrame, refusalFrames } from './network/datagrams.ts';
-import { apiClientOf, connectionFrame, lookupFrame, requestFrame, streamOf } from './network/network.ts';
-import { type KernelNote, type KernelProcess, type KernelState, wake } from './process-state.ts';
-import { endSync, handleTimer, type Runtime, step } from './steps.ts';
+import { ContainerHost, networkOf } from './container-host.ts';
+import type { Frame } from './network/frames.ts';
+import { apiClientOf, lookupFrame, requestFrame } from './network/network.ts';
+import type { KernelNote, KernelProcess, UnchangedState } from './process-state.ts';
+import { handleTimer, type Runtime, step } from './steps.ts';
 
 const sigterm = 15;
 
 /** Returns the program that runs in the containers whose workload has this name. */
-export function kernelProgram<State extends KernelState>(
+export function kernelProgram<State extends UnchangedState>(
   name: string,
   runtime: Runtime<State>,
 ): BuiltInProgram<State, KernelNote> {
@@ -23,6 +28,10 @@ export function kernelProgram<State extends KernelState>(
     work(apiClientOf(process));
     if (process.state.inbox.length > 0) step(runtime, process);
   }) as unknown as BuiltInProgram<State, KernelNote>;
+  const stepFor = (process: KernelProcess<State>, { id, protocol }: Socket, kind: Frame['kind']) => {
+    if (protocol === 'tcp') process.state.heard.push({ kind, id });
+    step(runtime, process);
+  };
   return {
     ...api,
     name,
@@ -33,14 +42,15 @@ export function kernelProgram<State extends KernelState>(
       ...api.on,
       'locks.checked'(process, { note, body }: WithNote<LocksChecked, { locker: number }>) {
         if ((process.state as State | undefined)?.hasEnded !== false || note.locker === 0) return;
-        handleLockReply(process, note.locker, body.isGranted);
+        const { files, waits } = process.state;
+        handleLockReply({ host: new ContainerHost(process), state: files }, waits, note.locker, body.isGranted);
         step(runtime, process);
       },
     },
     onTimer(process, note) {
       if (isApiNote(note)) return api.onTimer?.(process, note);
-      if (note?.retrying === undefined) return handleTimer(runtime, process);
-      wake(process.state, note.retrying);
+      if (note?.thread === undefined) return handleTimer(runtime, process);
+      expire(process.state.waits, note.thread);
       step(runtime, process);
     },
     onRequest(process, request) {
@@ -49,22 +59,31 @@ export function kernelProgram<State extends KernelState>(
     },
     onResponse: (process, result, note) => step(runtime, process, lookupFrame(note?.stream ?? 0, result)),
     onConnection(process, socket, note) {
-      if (isApiNote(note)) api.onConnection?.(process, socket, note);
-      else if (socket.protocol !== 'udp') step(runtime, process, connectionFrame(process, socket, note));
+      if (isApiNote(note)) return api.onConnection?.(process, socket, note);
+      if (socket.protocol === 'udp') return;
+      const kind = process.state.network.connections.has(socket.id) ? 'open' : 'accept';
+      handleOpened(networkOf(process), socket);
+      stepFor(process, socket, kind);
     },
-    onData(process, socket, body, note) {
-      if (socket.protocol === 'udp') step(runtime, process, datagramFrame(process, socket, body));
-      else step(runtime, process, { kind: 'data', id: streamOf(process.state, socket, note), body });
+    onData(process, socket, text) {
+      handleData(networkOf(process), socket, text);
+      stepFor(process, socket, 'data');
     },
-    onWritable: (process, socket, note) =>
-      step(runtime, process, { kind: 'writable', id: streamOf(process.state, socket, note) }),
+    onWritable(process, socket) {
+      handleWritable(networkOf(process), socket);
+      step(runtime, process);
+    },
     onClose(process, socket, error, note) {
-      if (isApiNote(note)) api.onClose?.(process, socket, error, note);
-      else if (socket.protocol === 'udp') step(runtime, process, ...refusalFrames(process, socket, error));
-      else step(runtime, process, { kind: 'end', id: streamOf(process.state, socket, note), head: error });
+      if (isApiNote(note)) return api.onClose?.(process, socket, error, note);
+      handleClosed(networkOf(process), socket, error);
+      stepFor(process, socket, 'end');
     },
-    // Other volumes are fetched without a note.
-    onSynced: (process, note) => note?.synced && endSync(runtime, process, note.synced, note.hasFailed),
+    onSynced(process, note) {
+      // Other volumes are fetched without a note.
+      if (note?.synced === undefined) return;
+      endSync(process.state, note.synced, note.hasFailed === true);
+      step(runtime, process);
+    },
     onFileChanged: (process, path) => step(runtime, process, { kind: 'fileChanged', id: 0, head: path }),
     // The runtime sends a signal again if its acknowledgement is lost.
     onSignal(process) {

@@ -36,9 +36,6 @@ export class StepOutput {
 
 /** A program does its work without these. */
 const minorOmissions: readonly string[] = [
-  // Libraries look for journald and for the default route in these ways.
-  'a Unix datagram socket between processes',
-  'the system call socket',
   'the check of the certificate of a simulated server',
   'whether a simulated client uses TLS, and its check of the certificate',
 ];

@@ -32,12 +32,12 @@ export function logPanic(process: KernelProcess, { words, ...raised }: RaisedErr
 
 /** Returns the files of volumes that the process has read, and whose damage an error could be about. */
 function suspectedFiles(process: KernelProcess, words: string): PanicFile[] {
-  const { reads, mappings } = process.state.files;
+  const { files, mappings } = process.state;
   const ageMs = ageOf(process);
   const isAboutDamage = speaksOfDamage(words);
   // A process reads a mapped file without a call, and follows the offsets in it wherever they lead.
   const mapped = mappings.flatMap(({ inode }) => (inode === undefined ? [] : { path: inode.path, readAtMs: ageMs }));
-  const read = [...reads].flatMap(([path, { firstMs, lastMs }]) => {
+  const read = [...files.reads].flatMap(([path, { firstMs, lastMs }]) => {
     // The code of a program that has got over a file before is at fault itself.
     const isAtOnce = ageMs - (words === '' ? firstMs : lastMs) <= parsingMs + 2 * (process.interleaveMs ?? 0);
     return isAtOnce || isAboutDamage || words.includes(path) ? { path, readAtMs: lastMs } : [];

@@ -1,13 +1,15 @@
 /** The steps of a process. In each it runs until all of it waits, and no virtual time passes. */
 
 import { type AwaitedServerNote, serverAwaited } from '../../protocol/container-program.ts';
-import { resultOf } from './files/call-errors.ts';
 import type { Frame } from './network/frames.ts';
 import { noteReceived, takeWaitChanges } from './network/start-up.ts';
-import { ageOf, type KernelProcess, type KernelState, wake } from './process-state.ts';
+import { ageOf, type KernelProcess, type UnchangedState } from './process-state.ts';
+
+/** The exit code of a process after SIGKILL. */
+export const killedCode = 137;
 
 /** What runs the programs of one language on the kernel. */
-export interface Runtime<State extends KernelState> {
+export interface Runtime<State extends UnchangedState> {
   /** A program that is idle sleeps for at least this long. */
   readonly sleepMsMin: number;
   /** Gives a process its state, and makes its first `step`. */
@@ -16,8 +18,8 @@ export interface Runtime<State extends KernelState> {
   run(process: KernelProcess<State>, frames: readonly Frame[]): void;
 }
 
-/** Hands frames to the program, with those that have waited. */
-export function step<State extends KernelState>(
+/** Runs the program, and hands it frames, with those that have waited. */
+export function step<State extends UnchangedState>(
   runtime: Runtime<State>,
   process: KernelProcess<State>,
   ...frames: readonly Frame[]
@@ -25,28 +27,18 @@ export function step<State extends KernelState>(
   const { state } = process;
   state.inbox.push(...frames);
   if (state.hasEnded || state.isHung) return;
-  noteReceived(state.startUp, state.inbox, ageOf(process));
+  noteReceived(state.startUp, [...state.heard.splice(0), ...state.inbox], ageOf(process));
   runtime.run(process, state.inbox.splice(0));
   for (const change of takeWaitChanges(state.startUp))
     process.actor.log('debug', serverAwaited, { ...change, pod: process.input.pod } satisfies AwaitedServerNote);
   if (!state.hasEnded) setTimer(process, runtime.sleepMsMin);
 }
 
-/** Continues the callers whose sync has ended. */
-export function endSync<State extends KernelState>(
+/** Handles the timer. It is only ever moved to an earlier time, so the program's may not be due yet. */
+export function handleTimer<State extends UnchangedState>(
   runtime: Runtime<State>,
   process: KernelProcess<State>,
-  callers: readonly number[],
-  hasFailed = false,
 ): void {
-  const result = hasFailed ? resultOf('Input/output error') : undefined;
-  if (result !== undefined) process.state.files.diskErrors.add(-result);
-  for (const caller of callers) wake(process.state, caller, result);
-  step(runtime, process);
-}
-
-/** Handles the timer. It is only ever moved to an earlier time, so the program's may not be due yet. */
-export function handleTimer<State extends KernelState>(runtime: Runtime<State>, process: KernelProcess<State>): void {
   const { state } = process;
   state.timer = undefined;
   if (state.inbox.length > 0 || dueMs(state) <= process.monotonic() + 0.002) step(runtime, process);
@@ -54,7 +46,7 @@ export function handleTimer<State extends KernelState>(runtime: Runtime<State>, 
 }
 
 /** Returns when the program's next timer is due, on the container's clock. Rounding up keeps it from being early. */
-function dueMs({ wakeNs, startedMs }: KernelState): number {
+function dueMs({ wakeNs, startedMs }: UnchangedState): number {
   return wakeNs === 0 ? Number.POSITIVE_INFINITY : startedMs + Math.ceil(wakeNs / 1000 + 3) / 1000;
 }
 

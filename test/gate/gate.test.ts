@@ -58,7 +58,7 @@ describe('the plan', () => {
     ['check/update/waves.ts', 'check/update/check-update.story.test.ts'],
     ['check/update/waves.ts', 'check/check-application.story.test.ts'],
     ['check/update/waves.ts', 'test/check/check-command.story.test.ts'],
-    ['runtimes/process/files/descriptors.ts', 'test/go/files.live.test.ts'],
+    ['kernel/files/disk-files.ts', 'test/go/files.live.test.ts'],
     ['cli/up.ts', 'test/live.live.test.ts'],
     ['test/site.live.test.ts', 'test/site.live.test.ts'],
     ['test/writing-client.ts', 'test/rolling-upgrade.live.test.ts'],

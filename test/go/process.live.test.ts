@@ -133,16 +133,8 @@ describe.skipIf(!hasGo)('a Go program', { timeout: 300_000 }, () => {
     const cluster = startCluster();
     const named = notSimulatedIn(cluster);
     const env = [{ name: 'IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }];
-    expect(run(cluster, ['descriptors'], { env })).toEqual([
-      'file tcp [::]:80: dup: function not implemented',
-      'resource temporarily unavailable',
-      'ok true true',
-      'true',
-      'true true',
-    ]);
+    expect(run(cluster, ['descriptors'], { env })).toEqual(['ok true true', 'true', 'true true']);
     expect(named).toEqual([
-      'the file of a socket',
-      'using the descriptor of a socket',
       'a port for IPv6',
       'a Unix socket between processes',
       'a raw IP socket',

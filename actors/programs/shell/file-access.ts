@@ -1,7 +1,7 @@
 /** Files as simulated programs see them: relative paths, the work of each access, and BusyBox's errors. */
 
-import { type FileError, type FileSystem, missing, noSpace } from '../../../kernel/files/file-system.ts';
-import type { Inode } from '../../../kernel/files/inodes.ts';
+import { type FileSystem, missing, noSpace } from '../../../kernel/files/file-system.ts';
+import type { FileError, Inode } from '../../../kernel/files/inodes.ts';
 import { checkCount } from '../../../kernel/files/limits.ts';
 import { mountAt } from '../../../kernel/files/mounts.ts';
 import { isSizeOnly, sizeOfContent } from '../../../protocol/files/file-content.ts';

@@ -1,8 +1,7 @@
 /** The simulated programs that make, copy, move and remove files. */
 
-import type { FileError } from '../../../kernel/files/file-system.ts';
 import { type FileSystem, missing, parentOf } from '../../../kernel/files/file-system.ts';
-import type { Inode } from '../../../kernel/files/inodes.ts';
+import type { FileError, Inode } from '../../../kernel/files/inodes.ts';
 import { type CommandRun, noteNotRun, type ShellProgram } from './command-run.ts';
 import {
   accessError,

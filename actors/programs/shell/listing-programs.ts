@@ -75,6 +75,7 @@ const ls: ShellProgram = (run, args) => {
 const typeNames = {
   file: 'regular file',
   directory: 'directory',
+  socket: 'socket',
   link: 'symbolic link',
   device: 'character special file',
 };

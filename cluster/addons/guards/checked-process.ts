@@ -12,7 +12,8 @@ import type {
   Socket,
   SocketCall,
 } from '../../../actors/programs/program.ts';
-import type { FileError, FileSystem } from '../../../kernel/files/file-system.ts';
+import type { FileSystem } from '../../../kernel/files/file-system.ts';
+import type { FileError } from '../../../kernel/files/inodes.ts';
 import { AddonError } from '../../../protocol/addon-error.ts';
 import { encodeBytes } from '../../../protocol/byte-text.ts';
 import { programLogged } from '../../../protocol/container-program.ts';

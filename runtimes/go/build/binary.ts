@@ -15,8 +15,8 @@ export interface BinaryMark {
 
 /** Raise this when `meterLoops` writes other code. Changes of the overlay are noticed without it. */
 const meteringVersion = 2;
-/** That of the last release, whose binaries still run. `npm run release` sets it. */
-export const releasedInterface = 'c8724b0039fd.2';
+/** That of the last release, which `npm run release` sets. Set it to `none` when its binaries no longer run. */
+export const releasedInterface = 'none';
 /** The section's name, after its length. */
 const sectionName = '\x06troupe';
 const maxMarkBytes = 4096;

@@ -30,10 +30,6 @@ function append(file: string, text: string, added: string): SourceEdit {
 }
 
 const fipsSetting = 'godebug.Value("#fips140")\n';
-const descriptorCalls = {
-  'net/fd_fake.go': ['accept', 'Close', 'Read', 'Write', 'SetReadDeadline', 'SetWriteDeadline'],
-  'net/fd_wasip1.go': ['closeRead', 'closeWrite'],
-};
 /** The runtime's most frequent calls. Goroutines switch only within other calls, so these need not keep the order of memory. */
 const inlinedAtomics =
   'Load Loadp Load8 Load64 LoadAcq Loaduintptr Store Store64 StoreRel Xadd Xadd64 Cas Cas64 CasRel';
@@ -43,8 +39,6 @@ const replacedFunctions = {
   'syscall/syscall_linux.go': ['Syscall', 'Syscall6', 'RawSyscall', 'RawSyscall6'],
   'syscall/exec_unix.go': ['forkExec'],
   'net/interface_stub.go': ['interfaceTable', 'interfaceAddrTable'],
-  'net/sockopt_fake.go': ['setReadBuffer', 'setWriteBuffer', 'setKeepAlive', 'setLinger'],
-  'net/tcpsockopt_stub.go': ['setNoDelay', 'setKeepAliveIdle', 'setKeepAliveInterval', 'setKeepAliveCount'],
 };
 
 /** Package syscall has its files for Linux. In the packages above it, these take the place of files for WASI. */
@@ -58,8 +52,26 @@ export const librarySwaps: Readonly<Record<string, Readonly<Record<string, reado
     'sys_wasip1.go': ['sys_unix.go'],
     'executable_wasm.go': ['executable_procfs.go'],
   },
-  net: { 'file_wasip1.go': ['file_stub.go'] },
-  'internal/poll': { 'fd_wasip1.go': ['fd_unixjs.go'] },
+  runtime: { 'netpoll_wasip1.go': [] },
+  net: {
+    'fd_fake.go': ['fd_posix.go', 'writev_unix.go'],
+    'fd_wasip1.go': ['fd_unix.go'],
+    'file_wasip1.go': ['file_posix.go', 'file_unix.go'],
+    'net_fake.go': ['sock_posix.go', 'sock_cloexec.go'],
+    'sockopt_fake.go': ['sockopt_linux.go', 'sockopt_posix.go'],
+    'tcpsockopt_stub.go': ['tcpsockopt_posix.go', 'tcpsockopt_unix.go'],
+  },
+  'internal/poll': {
+    'fd_wasip1.go': [
+      'fd_unixjs.go',
+      'fd_writev_unix.go',
+      'iovec_unix.go',
+      'writev.go',
+      'sockopt.go',
+      'sockopt_unix.go',
+    ],
+    'sys_cloexec.go': ['sock_cloexec.go', 'hook_cloexec.go'],
+  },
   'internal/syscall/unix': {
     'at_wasip1.go': [
       'at.go',
@@ -70,6 +82,7 @@ export const librarySwaps: Readonly<Record<string, Readonly<Record<string, reado
       'renameat2_sysnum_linux.go',
     ],
     'fcntl_wasip1.go': ['fcntl_unix.go'],
+    'net_wasip1.go': ['net.go'],
     'nonblocking_wasip1.go': ['nonblocking_unix.go'],
     'utimes_wasip1.go': ['utimes.go'],
   },
@@ -114,6 +127,11 @@ export const libraryEdits: readonly SourceEdit[] = [
   { file: 'os/signal/signal_unix.go', text: 'watchSignalLoop = loop', by: 'watchSignalLoop = func() {}' },
   rename('time/sleep.go', '', 'when', 'goWhen'),
   { file: 'runtime/time.go', text: 'func timeSleep(ns int64) {', by: 'func timeSleep(ns int64) { TroupeNoteTimer(ns)' },
+  append(
+    'runtime/netpoll.go',
+    'func poll_runtime_pollSetDeadline(pd *pollDesc, d int64, mode int) {',
+    ' TroupeNoteTimer(d)',
+  ),
   // A goroutine that polls the clock sleeps now and then.
   append('runtime/runtime2.go', '\tcoroarg *coro', '; troupe troupePolling'),
   append('runtime/proc.go', '\tnewg.gopc = callerpc', '; newg.troupe = troupePolling{}'),
@@ -134,27 +152,18 @@ export const libraryEdits: readonly SourceEdit[] = [
     by: 'func() (int, syscall.Errno) { r, _, e := syscall.Syscall(syscall.SYS_FCNTL, uintptr(fd), uintptr(cmd), uintptr(arg)); return int(r), e }()\n\tif val == -1',
   },
   { file: 'os/executable_procfs.go', text: 'switch runtime.GOOS', by: 'switch "linux"' },
-  // No file makes its reader wait.
-  { file: 'os/file_unix.go', text: 'pollable := ', by: 'pollable := false; _ = ' },
+  // No file with a name makes its reader wait, so the calls that find that out are saved.
+  { file: 'os/file_unix.go', text: 'pollable := kind == kindOpenFile || ', by: 'pollable := ' },
   {
     file: 'os/exec/exec.go',
     text: command,
     by: `${command.trim()} runtime.TroupeOmit("starting the program " + name)\n`,
   },
-  {
-    file: 'net/fd_fake.go',
-    text: '\t*fakeNetFD\n',
-    by: '\t*fakeNetFD; troupe TroupeSocket; troupeIsClosed bool; troupeOptions []troupeOption\n',
-  },
-  rename('net/fd_fake.go', '(fd *netFD) ', 'SetDeadline'),
-  ...Object.entries(descriptorCalls).flatMap(([file, names]) =>
-    names.map((name) => rename(file, '(fd *netFD) ', name, `go${name.charAt(0).toUpperCase()}${name.slice(1)}`)),
-  ),
-  { file: 'net/rawconn.go', text: 'c.fd.pfd.RawRead(f)', by: 'c.fd.troupeRawRead(f)' },
-  { file: 'net/rawconn.go', text: 'c.fd.pfd.RawControl(f)', by: 'c.fd.troupeRawControl(f)' },
+  // As net.core.somaxconn.
+  { file: 'net/sock_stub.go', text: 'return syscall.SOMAXCONN', by: 'return max(4096, syscall.SOMAXCONN)' },
   rename('net/lookup_unix.go', '(r *Resolver) ', 'lookupHost'),
   rename('net/lookup_unix.go', '(r *Resolver) ', 'lookupIP', 'goOwnLookupIP'),
-  rename('net/net_fake.go', '', 'socket', 'goSocket'),
+  rename('net/sock_posix.go', '', 'socket', 'goSocket'),
   rename('crypto/tls/tls.go', '', 'Client', 'goClient'),
   { file: 'net/http/roundtrip.go', text: '\treturn t.roundTrip(req)', by: '\treturn t.troupeRoundTrip(req)' },
 ];

@@ -1,6 +1,6 @@
 /** The end of a Go process: its exit, or a loop, a recursion or a heap that the host has stopped, with the place. */
 
-import { initialFiles } from '../../process/files/file-state.ts';
+import { initialKernel } from '../../../kernel/kernel-state.ts';
 import { reportAssumedCrash, type StepOutput } from '../../process/output.ts';
 import { logPanic } from '../../process/panics.ts';
 import type { ProgramEnd } from '../wasm/instance.ts';
@@ -59,7 +59,7 @@ function logFatal(process: GoProcess, what: string, all: readonly StackFrame[], 
 function describe(process: GoProcess, pool: InstancePool, stack: StackTop): StackFrame[] {
   const stepInput = { wallMs: 0, monotonicNs: 1, heapBytesMax: 2 ** 30, random: () => 0.5, stack };
   const instance = pool.create();
-  process.state.files = initialFiles();
+  Object.assign(process.state, initialKernel());
   const system = new GoSystem(process, instance, stepInput);
   instance.run(system);
   const lines = system.effects.output.parts.flatMap(({ text }) => text.split('\n').filter(Boolean));

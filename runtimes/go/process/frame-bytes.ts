@@ -4,28 +4,7 @@ import { writeBytes } from '../../../protocol/byte-text.ts';
 import type { Frame } from '../../process/network/frames.ts';
 
 /** In the order of their numbers, from 1. */
-const kinds = [
-  'request',
-  'response',
-  'data',
-  'end',
-  'close',
-  'unused',
-  'open',
-  'unused',
-  'unlisten',
-  'accept',
-  'lookup',
-  'signal',
-  'fileChanged',
-  'bind',
-  'unbind',
-  'datagram',
-  'connect',
-  'serve',
-  'option',
-  'writable',
-] as const;
+const kinds = ['request', 'response', 'data', 'end', 'close', 'open', 'lookup', 'signal', 'fileChanged'] as const;
 
 export function kindOf(number: number): Frame['kind'] {
   return kinds[number - 1] as Frame['kind'];
@@ -42,7 +21,7 @@ export function writeWord(bytes: Uint8Array, at: number, value: number): void {
 export function encodeFrame({ kind, id, head = '', body = '' }: Frame): Uint8Array {
   const bytes = Buffer.allocUnsafe(numbersBytes + 3 * head.length + (typeof body === 'string' ? 3 : 1) * body.length);
   const headBytes = head === '' ? 0 : bytes.write(head, numbersBytes);
-  writeWord(bytes, 0, kinds.indexOf(kind) + 1);
+  writeWord(bytes, 0, kinds.indexOf(kind as (typeof kinds)[number]) + 1);
   writeWord(bytes, 4, id);
   writeWord(bytes, 8, headBytes);
   const start = numbersBytes + headBytes;

@@ -1,6 +1,7 @@
 /** The steps of a Go process. In each it runs until all its goroutines wait, and no virtual time passes. */
 
 import { createHash } from 'node:crypto';
+import type { KernelState } from '../../../kernel/kernel-state.ts';
 import { reportOmission } from '../../../protocol/assumptions.ts';
 import type { Frame } from '../../process/network/frames.ts';
 import { carryOut } from '../../process/network/network.ts';
@@ -20,7 +21,8 @@ const dayMs = 86_400_000;
 const initializedMax = 16;
 
 /** A program after the `init` of its packages, before `main`. */
-interface Initialized extends Pick<GoState, 'clockNs' | 'files' | 'heapBytes' | 'timersMs'> {
+interface Initialized extends Pick<GoState, 'clockNs' | 'heapBytes' | 'timersMs'> {
+  readonly kernel: KernelState;
   readonly image: Image | undefined;
   readonly effects: Effects;
 }
@@ -39,7 +41,8 @@ export class GoRuntime implements Runtime<GoState> {
 
   /** The program pauses once after its initialization, so it runs twice. */
   start(process: GoProcess): void {
-    process.state = { memory: new ProcessMemory(this.#pool), heapBytes: 0, clockNs: 0, ...initialState(process) };
+    const memory = new ProcessMemory(this.#pool);
+    process.state = { memory, heapBytes: 0, clockNs: 0, ...initialState(process), mappings: [] };
     process.takeOverLog();
     reportOmission(process.actor, { name: 'go', subject: process.workload.program ?? process.argv0 });
     if (this.#initialized === undefined) this.#run(process, stepInputOf(process));
@@ -77,8 +80,8 @@ export class GoRuntime implements Runtime<GoState> {
     const key = JSON.stringify([argumentsOf(process), variablesOf(process), input.containerId, dayStartMs]);
     const found = known.get(key);
     if (found !== undefined) {
-      const { image, effects, files, ...rest } = found;
-      Object.assign(state, rest, { files: structuredClone(files) });
+      const { image, effects, kernel, ...rest } = found;
+      Object.assign(state, rest, structuredClone(kernel));
       state.memory = new ProcessMemory(this.#pool, image);
       this.#finish(process, effects);
       return;
@@ -89,12 +92,13 @@ export class GoRuntime implements Runtime<GoState> {
     const system = new GoSystem(process, state.memory.use(), { ...stepInputOf(process), wallMs, random });
     const ending = execute(process, system);
     const { effects } = system;
-    const { wanted, locks } = state.files;
-    const { tree, mappings } = system.kernel;
-    const hasEffects = mappings.needsChecks || tree.changes.length + wanted.size + locks.length > 0;
+    const { descriptors, files, network, waits, mappings } = state;
+    const hasEffects =
+      system.kernel.hasChangedFiles || files.locks.length + network.socketCount + waits.sleepers.size > 0;
     if (ending === undefined && !hasEffects && known.size < initializedMax) {
-      const { clockNs, heapBytes, timersMs, files, memory } = state;
-      known.set(key, { image: memory.image(), effects, clockNs, heapBytes, timersMs, files: structuredClone(files) });
+      const { clockNs, heapBytes, timersMs, memory } = state;
+      const kernel = structuredClone({ descriptors, files, network, waits, mappings });
+      known.set(key, { image: memory.image(), effects, clockNs, heapBytes, timersMs, kernel });
     }
     this.#finish(process, effects, ending);
   }
@@ -105,7 +109,7 @@ function execute(process: GoProcess, system: GoSystem): ProgramEnd | undefined {
   const instance = state.memory.use();
   const ending = instance.run(system);
   state.heapBytes = instance.heapBytes;
-  system.kernel.finish();
+  if (system.kernel.finish()) state.hasEnded = true;
   if (ending === undefined && system.kernel.mappings.needsChecks) state.memory = state.memory.withChecks();
   return ending;
 }

@@ -1,21 +1,22 @@
 /** The world as a Go program sees it during one run: clocks, randomness, arguments, output, files and frames. */
 
 import { usualMachine } from '../../../actors/node/container/app/proc-files.ts';
+import { CallFailure, refuse } from '../../../kernel/calls/errors.ts';
+import type { TcpSocket } from '../../../kernel/sockets/sockets.ts';
+import { write } from '../../../kernel/transfers.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
+import { ContainerHost } from '../../process/container-host.ts';
 import type { Frame } from '../../process/network/frames.ts';
 import { StepOutput } from '../../process/output.ts';
-import { callLinux } from '../linux/linux-calls.ts';
-import { StepKernel, type SystemCall } from '../linux/step-kernel.ts';
 import { Exit, type GoInstance, type StepCalls, type System } from '../wasm/instance.ts';
 import type { StackTop } from '../wasm/runaway.ts';
 import type { AssertionReport } from './assertions.ts';
 import { encodeFrame, kindOf, writeWord } from './frame-bytes.ts';
 import type { GoProcess } from './state.ts';
+import { StepKernel } from './step-kernel.ts';
 
 /** Each reading of the clock takes this long. So a busy wait ends, and no two readings are equal. */
 const clockStepNs = 100;
-/** The frames that one run may send. A program that sends more never blocks. */
-const sentBytesMax = 256 * 1024 * 1024;
 /** The part of its room at which the collector keeps the heap. The rest is for gaps, which are never returned. */
 const softLimitPart = 0.8;
 /** How long a goroutine is held at a switch without a fault: long enough for a request that was sent at the same time. */
@@ -60,10 +61,11 @@ export class GoSystem implements System {
 
   constructor(process: GoProcess, instance: GoInstance, stepInput: StepInput, inbox: readonly Frame[] = []) {
     this.heapBytesMax = stepInput.heapBytesMax;
-    this.kernel = new StepKernel(process, instance, (stream, bytes) =>
+    const host = new ContainerHost(process);
+    this.kernel = new StepKernel(host, process.state, instance, (stream, bytes) =>
       this.effects.output.add(stream, decodeBytes(bytes)),
     );
-    this.#calls = new ProcessCalls(process, stepInput, inbox.map(encodeFrame).reverse(), this.effects);
+    this.#calls = new ProcessCalls(process, host, stepInput, inbox.map(encodeFrame).reverse(), this.effects);
   }
 
   begin(): void {
@@ -71,22 +73,27 @@ export class GoSystem implements System {
   }
 
   call(name: string, memory: Buffer, args: readonly (number | bigint)[]): number | bigint | undefined {
-    if (name === 'syscall') return BigInt(callLinux(this.kernel, Number(args[0]), Number(args[1])));
     if (name === 'random_get') this.kernel.mappings.expose(Number(args[0]) >>> 0, Number(args[1]));
     const call = (this.stepCalls(memory) as unknown as Record<string, Call | undefined>)[name];
     return call === undefined ? this.#callWasi(name, args) : call.apply(this.#calls, args as never);
   }
 
-  /** Only the runtime's panics are written through WASI, a buffer at a time. All else on files is a call of Linux. */
+  enter(at: number, goroutine: number): boolean {
+    return this.kernel.enter(at, goroutine);
+  }
+
+  /** Only the runtime's panics are written through WASI, a buffer at a time. All else is a call of Linux. */
   #callWasi(name: string, args: readonly (number | bigint)[]): number {
-    const write: SystemCall = (kernel, fd, vectorAt, _, countAt) => {
-      const vector = kernel.bytes(vectorAt, 8);
-      const count = kernel.files.write(fd, kernel.bytes(vector.readUInt32LE(), vector.readUInt32LE(4)));
-      kernel.bytes(countAt, 4).writeUInt32LE(count);
-    };
-    const refuse: SystemCall = ({ tree }) => tree.refuse(`the system call ${name}`);
-    const result = this.kernel.call(0, name === 'fd_write' ? write : refuse, args.map(Number));
-    return typeof result === 'number' ? 0 : wasiNotImplemented;
+    const { kernel } = this;
+    const [fd = 0, vectorAt = 0, , countAt = 0] = args.map(Number);
+    const outcome = kernel.call(0, () => {
+      if (name !== 'fd_write') refuse(kernel.host, `the system call ${name}`);
+      const bytes = kernel.memory.read(kernel.int(vectorAt), kernel.int(vectorAt + 4));
+      const count = write(kernel, kernel.fileAt(fd), bytes, true);
+      // The runtime cannot wait, not even for the sync of a log with O_SYNC.
+      kernel.setInts(countAt, [typeof count === 'number' ? count : bytes.length]);
+    });
+    return outcome instanceof CallFailure ? wasiNotImplemented : 0;
   }
 
   access(pointer: number, size: number, isWrite: boolean): void {
@@ -99,18 +106,19 @@ export class GoSystem implements System {
   }
 }
 
-/** The calls that are not about files. The names are those of WASI and of the package troupe. */
+/** The calls that are not those of Linux. The names are those of WASI and of the package troupe. */
 class ProcessCalls {
   memory!: Buffer;
   readonly #process: GoProcess;
+  readonly #host: ContainerHost;
   readonly #input: StepInput;
   /** The next frame is the last. */
   readonly #inbox: Uint8Array[];
   readonly #effects: Effects;
-  #sentBytes = 0;
 
-  constructor(process: GoProcess, stepInput: StepInput, inbox: Uint8Array[], effects: Effects) {
+  constructor(process: GoProcess, host: ContainerHost, stepInput: StepInput, inbox: Uint8Array[], effects: Effects) {
     this.#process = process;
+    this.#host = host;
     this.#input = stepInput;
     this.#inbox = inbox;
     this.#effects = effects;
@@ -177,7 +185,7 @@ class ProcessCalls {
     this.#process.state.wakeNs = Number(untilNs);
   }
   woken() {
-    return this.#process.state.woken.shift() ?? 0;
+    return this.#process.state.waits.woken.shift() ?? 0;
   }
   /** Most holds are short. Multiplication rounds alike on every machine, which a power would not. */
   hold(goroutine: number) {
@@ -185,7 +193,7 @@ class ProcessCalls {
     const part = this.#input.random();
     const square = part * part;
     const ms = interleaveMs === undefined ? holdMsMax * square : interleaveMs * square * square;
-    this.#process.setTimer(Math.max(holdMsMin, ms), { retrying: goroutine });
+    this.#process.setTimer(Math.max(holdMsMin, ms), { thread: goroutine });
   }
   isInterleaved() {
     return this.#process.interleaveMs !== undefined;
@@ -201,30 +209,17 @@ class ProcessCalls {
     this.memory.set(this.#inbox.pop() ?? [], at);
   }
   send(number: number, id: number, headAt: number, headSize: number, at: number, size: number) {
-    this.#sentBytes += 1000 + size;
-    if (this.#sentBytes > sentBytesMax) {
-      this.#effects.omissions.add('sending more than 256 MiB at one moment');
-      return;
-    }
+    if (!this.#host.maySend(size)) return;
     const head = headSize === 0 ? '' : this.memory.toString('utf8', headAt, headAt + headSize);
-    const kind = kindOf(number);
-    const bytes = new Uint8Array(this.memory.buffer, at >>> 0, size);
-    // Sockets carry text, so their data needs no copy of the bytes.
-    this.#effects.frames.push({
-      kind,
-      id,
-      head,
-      body: kind === 'data' ? decodeBytes(bytes) : bytes.slice(),
-      bytes: size,
-    });
+    const body = new Uint8Array(this.memory.buffer, at >>> 0, size).slice();
+    this.#effects.frames.push({ kind: kindOf(number), id, head, body });
   }
-  reserve(id: number, bytes: number) {
-    const socket = this.#process.state.sockets.get(id);
-    return socket === undefined ? bytes : this.#process.streams.reserve(socket, bytes);
-  }
-  consume(id: number, bytes: number) {
-    const socket = this.#process.state.sockets.get(id);
-    if (socket !== undefined) this.#process.streams.consume(socket, bytes);
+  /** Returns whether the connection from a local port is to a simulated server, which speaks no TLS. */
+  isPlain(localPort: number, peerPort: number) {
+    const process = this.#process;
+    const isMeant = ({ local, remote }: TcpSocket) => local?.port === localPort && remote?.port === peerPort;
+    const link = process.state.network.connections.values().find(isMeant)?.link;
+    return Number(link !== undefined && process.carriesHttp(link));
   }
   omit(at: number, size: number) {
     const { omissions } = this.#effects;

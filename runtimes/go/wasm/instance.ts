@@ -18,6 +18,8 @@ export interface System {
   /** Makes a system call of WASI, or calls the host for the package troupe. */
   call(name: string, memory: Buffer, args: readonly (number | bigint)[]): number | bigint | undefined;
   stepCalls(memory: Buffer): StepCalls;
+  /** Makes a system call of Linux. Returns false if the goroutine has to wait. */
+  enter(at: number, goroutine: number): boolean;
   /** Handles a report of the checks in `access-checks.ts`. */
   access(pointer: number, size: number, isWrite: boolean): void;
   /** The most bytes that the heap may have. */
@@ -107,6 +109,10 @@ export class GoInstance {
     });
     Object.assign(imports.troupe ?? {}, {
       idle: (untilNs: bigint) => this.#stepCalls().idle(untilNs),
+      syscall: (at: number, goroutine: number) => {
+        this.#watch.countCall(0);
+        return this.#system.enter(at, goroutine);
+      },
       pending: () => this.#stepCalls().pending(),
       isInterleaved: () => this.#stepCalls().isInterleaved(),
       tick: (block: number, number: number) => this.#tick(block, number),

@@ -1,36 +1,34 @@
 /** The calls that a process makes for files. Paths are absolute, and a position of -1 is the descriptor's own. */
 
+import { CallFailure, fail } from '../../../kernel/calls/errors.ts';
+import { isWait } from '../../../kernel/calls/waits.ts';
+import { openInode } from '../../../kernel/files/disk-files.ts';
+import { checkAccess, spaceOf, statusOf } from '../../../kernel/files/file-status.ts';
 import type { FileSystem } from '../../../kernel/files/file-system.ts';
+import { type Kernel, workingDirectory } from '../../../kernel/kernel.ts';
 import { decodeBytes, encodeBytes } from '../../../protocol/byte-text.ts';
-import { CallFailure, fail } from '../../process/files/call-errors.ts';
-import { workingDirectory } from '../../process/files/descriptors.ts';
-import type { FileCalls } from '../../process/files/file-calls.ts';
-import { checkAccess, spaceOf, statusOf } from '../../process/files/file-status.ts';
 import type { FileReply } from '../channel.ts';
 
 type Change = Parameters<FileSystem['change']>[1];
 
-const pathOf = ({ files }: FileCalls, given: string) => files.resolve(workingDirectory, given);
-const inodeAt = (k: FileCalls, path: string, isLink = false) => k.tree.find(pathOf(k, path), isLink);
+const pathOf = (k: Kernel, given: string) => k.resolve(workingDirectory, given);
+const inodeAt = (k: Kernel, path: string, isLink = false) => k.tree.find(pathOf(k, path), isLink);
 const placed = (position: number) => (position < 0 ? undefined : position);
 
 const calls = {
-  open: (k, path: string, flags: number, mode: number) => k.files.open(pathOf(k, path), flags, mode),
-  close: (k, fd: number) => k.files.close(fd),
+  open: (k, path: string, flags: number, mode: number) => k.add(k.disk.open(pathOf(k, path), flags, mode), true),
+  close: (k, fd: number) => k.close(fd),
   read(k, fd: number, size: number, position: number) {
-    const { status, content } = k.files.get(fd).inode;
+    const { status, content } = k.diskFileAt(fd).inode;
     const into = Buffer.alloc(status.type === 'file' ? Math.min(size, content.size) : size);
-    return decodeBytes(into.subarray(0, k.files.read(fd, into, placed(position))));
+    return decodeBytes(into.subarray(0, k.disk.read(k.diskFileAt(fd), into, placed(position))));
   },
   write: (k, fd: number, text: string, position: number) =>
-    k.files.write(fd, Buffer.from(encodeBytes(text)), placed(position)),
-  truncate: (k, fd: number, size: number) => k.files.truncate(fd, size),
-  sync(k, fd: number) {
-    const { inode } = k.files.get(fd);
-    k.files.sync(inode.status.type === 'device' ? fail('Invalid argument') : inode);
-  },
+    k.disk.write(k.diskFileAt(fd), Buffer.from(encodeBytes(text)), placed(position)),
+  truncate: (k, fd: number, size: number) => k.disk.truncate(k.diskFileAt(fd), size),
+  sync: (k, fd: number) => k.disk.sync(k.diskFileAt(fd).inode),
   stat: (k, path: string, isLink: boolean) => statusOf(k.tree, inodeAt(k, path, isLink)),
-  fstat: (k, fd: number) => statusOf(k.tree, k.files.get(fd).inode),
+  fstat: (k, fd: number) => statusOf(k.tree, k.diskFileAt(fd).inode),
   statfs: (k, path: string) => spaceOf(k.tree, inodeAt(k, path)),
   access: (k, path: string, mode: number) => checkAccess(k.tree, inodeAt(k, path), mode),
   readlink: (k, path: string) => inodeAt(k, path, true).status.target ?? fail('Invalid argument'),
@@ -40,25 +38,29 @@ const calls = {
   list(k, path: string) {
     const inode = inodeAt(k, path);
     if (inode.status.type === 'directory') checkAccess(k.tree, inode, 4);
-    const entries = [...k.files.entries({ inode, flags: 0, position: 0 }, 0)];
-    return entries.map((entry) => [entry.name, statusOf(k.tree, entry.inode).mode]);
+    const entries: [name: string, mode: number][] = [];
+    k.disk.list(openInode(inode, 0), (entry) => {
+      if (entry.name !== '.' && entry.name !== '..') entries.push([entry.name, statusOf(k.tree, entry.inode).mode]);
+      return true;
+    });
+    return entries;
   },
   mkdir: (k, path: string, mode: number) => k.tree.make(pathOf(k, path), 'directory', mode),
   symlink: (k, target: string, path: string) => k.tree.make(pathOf(k, path), 'link', 0, target),
   remove: (k, path: string, isDirectory: boolean) => k.tree.remove(pathOf(k, path), isDirectory),
   rename: (k, from: string, to: string) => k.tree.rename(pathOf(k, from), pathOf(k, to)),
   change: (k, file: string | number, change: Change, isLink: boolean) =>
-    k.tree.change(typeof file === 'number' ? k.files.get(file).inode : inodeAt(k, file, isLink), change),
+    k.tree.change(typeof file === 'number' ? k.diskFileAt(file).inode : inodeAt(k, file, isLink), change),
   umask({ tree: { state } }, mask: number | null) {
     const { umask } = state;
     state.umask = (mask ?? umask) & 0o777;
     return umask;
   },
-} satisfies Record<string, (kernel: FileCalls, ...args: never[]) => unknown>;
+} satisfies Record<string, (kernel: Kernel, ...args: never[]) => unknown>;
 
-export function callFiles(kernel: FileCalls, caller: number, name: string, args: readonly unknown[]): FileReply {
-  const call = calls[name as keyof typeof calls] as (kernel: FileCalls, ...args: readonly unknown[]) => unknown;
-  const value = kernel.attempt(caller, () => call(kernel, ...args));
+export function callFiles(kernel: Kernel, caller: number, name: string, args: readonly unknown[]): FileReply {
+  const call = calls[name as keyof typeof calls] as (kernel: Kernel, ...args: readonly unknown[]) => unknown;
+  const value = kernel.call(caller, () => call(kernel, ...args));
   if (value instanceof CallFailure) return { errno: -value.errno };
-  return kernel.files.isSyncing ? { value, waits: true } : { value };
+  return isWait(value) && value.for === 'sync' ? { value: value.result, waits: true } : { value };
 }

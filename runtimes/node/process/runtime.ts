@@ -12,6 +12,7 @@ import { isBelowImage } from '../image/image-format.ts';
 import { type NodeCommandLine, parseCommandLine } from './command-line.ts';
 import type { OpenImage } from './open-image.ts';
 import { ffiPath, RealProcess } from './real-process.ts';
+import { initialSockets } from './sockets.ts';
 import type { NodeProcess, NodeState } from './state.ts';
 import { NodeStep } from './step.ts';
 
@@ -41,9 +42,11 @@ export class NodeRuntime implements Runtime<NodeState> {
     const env = { TZ: 'UTC', LANG: 'C', ...Object.fromEntries(early) };
     const memory = new RealProcess({ flags: [heapFlag, ...line.flags], env, image: image.descriptor });
     process.actor.own(memory);
+    const state = initialState(process);
     process.state = {
       memory,
-      ...initialState(process),
+      ...state,
+      sockets: initialSockets(state),
       api: { ...initialApiClient(), lacksPings: true },
     };
     process.takeOverLog();

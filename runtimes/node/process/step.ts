@@ -1,19 +1,22 @@
 /** One step of a Node.js process: its calls are answered until it is idle, and then its frames are carried out. */
 
+import { Kernel } from '../../../kernel/kernel.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
 import { type StatechartStep, statechartStepped } from '../../../protocol/program-statecharts.ts';
-import { FileCalls, killedCode } from '../../process/files/file-calls.ts';
+import { ContainerHost } from '../../process/container-host.ts';
 import type { Frame } from '../../process/network/frames.ts';
 import { carryOut } from '../../process/network/network.ts';
 import { reportAssumedCrash, reportLeftOut, StepOutput } from '../../process/output.ts';
 import { logPanic, type RaisedError } from '../../process/panics.ts';
 import { ageOf } from '../../process/process-state.ts';
+import { killedCode } from '../../process/steps.ts';
 import type { Notices, ProcessSetup, Questions, StepInput, TextFrame } from '../channel.ts';
 import type { ValueChanges } from '../statecharts/value-changes.ts';
 import { ValueMirror } from '../statecharts/value-mirror.ts';
 import { endSilently } from './endings.ts';
 import { callFiles } from './file-calls.ts';
 import type { OpenImage } from './open-image.ts';
+import { NodeSockets } from './sockets.ts';
 import type { NodeProcess } from './state.ts';
 
 /** After so many calls, a step checks whether the process has been busy for too long. */
@@ -29,33 +32,39 @@ export class NodeStep implements Notices, Questions {
   readonly #process: NodeProcess;
   readonly #image: OpenImage;
   readonly #output: StepOutput;
-  readonly #frames: Frame[] = [];
-  #files: FileCalls | undefined;
+  readonly #frames: TextFrame[] = [];
+  readonly #kernel: Kernel;
+  readonly #sockets: NodeSockets;
   #sentBytes = 0;
 
   constructor(process: NodeProcess, image: OpenImage) {
     this.#process = process;
     this.#image = image;
     this.#output = new StepOutput((what) => this.omit(what));
+    this.#kernel = new Kernel(new ContainerHost(process), process.state, {
+      print: (stream, bytes) => this.print(stream, decodeBytes(bytes)),
+    });
+    this.#sockets = new NodeSockets(process, this.#kernel, process.state.sockets);
   }
 
   run(frames: readonly Frame[], setup?: ProcessSetup): void {
     const process = this.#process;
     const { state } = process;
-    const woken = state.woken.splice(0).map((caller) => [caller, state.results.get(caller) ?? 0] as const);
-    state.results.clear();
+    const errorOf = (caller: number) => Math.min(0, this.#kernel.takeResult(caller) ?? 0);
+    const woken = state.waits.woken.splice(0).map((caller) => [caller, errorOf(caller)] as const);
     const input: StepInput = {
       ms: ageOf(process),
       wallMs: process.now(),
-      frames: frames.map(withText),
+      frames: [...this.#sockets.collect(), ...frames.map(withText)],
       woken,
       interleaveMs: process.interleaveMs,
       ...(setup && { setup }),
     };
     const last = this.#converse(input);
-    this.#files?.finish();
+    this.#kernel.finish();
     // What a program that never blocks has sent would only be a part of what a real one sends.
-    if (last.is === 'idle' || last.is === 'exit') for (const frame of this.#frames) carryOut(process, frame);
+    if (last.is === 'idle' || last.is === 'exit')
+      for (const frame of this.#frames) if (!this.#sockets.carryOut(frame)) carryOut(process, frame);
     this.#output.log(process);
     if (last.is === 'idle') {
       state.wakeNs = last.wakeMs === null ? 0 : Math.max(1, Math.ceil(last.wakeMs * 1e6));
@@ -75,7 +84,7 @@ export class NodeStep implements Notices, Questions {
       if (message.is !== 'asking') return message;
       const [name, ...args] = message.question;
       const answer: unknown = Reflect.apply(this[name], this, args);
-      if (this.#files?.isKilled()) return { is: 'exit', code: killedCode } as const;
+      if (this.#kernel.isKilled()) return { is: 'exit', code: killedCode } as const;
       const isOverdue = (name === 'flush' || count % callsPerCheck === 0) && memory.isOverdue(0);
       message = isOverdue ? memory.interrupt(answer) : memory.exchange(answer, false);
     }
@@ -89,18 +98,15 @@ export class NodeStep implements Notices, Questions {
   }
 
   consume(stream: number, bytes: number): void {
-    const socket = this.#process.state.sockets.get(stream);
-    if (socket !== undefined) this.#process.streams.consume(socket, bytes);
+    this.#sockets.consume(stream, bytes);
   }
 
   reserve(stream: number, bytes: number): number {
-    const socket = this.#process.state.sockets.get(stream);
-    return socket === undefined ? bytes : this.#process.streams.reserve(socket, bytes);
+    return this.#sockets.reserve(stream, bytes);
   }
 
   file(caller: number, name: string, args: readonly unknown[]) {
-    this.#files ??= new FileCalls(this.#process, { print: (stream, bytes) => this.print(stream, decodeBytes(bytes)) });
-    return callFiles(this.#files, caller, name, args);
+    return callFiles(this.#kernel, caller, name, args);
   }
 
   flush(): null {

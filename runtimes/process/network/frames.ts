@@ -1,4 +1,4 @@
-/** What a program and the kernel send each other, apart from the calls for files. */
+/** What a program and its container send each other without a system call. Node.js also has frames for its sockets. */
 
 import type { TlsExpectation } from '../../../protocol/messages/egress.ts';
 
@@ -17,6 +17,7 @@ export interface Frame {
     | 'end'
     | 'close'
     | 'bind'
+    | 'associate'
     | 'unbind'
     | 'datagram'
     | 'lookup'

@@ -1,11 +1,9 @@
-/** Between the frames of a program and the network of its container. */
+/** What a program asks for without a socket: requests to the API, and look-ups of names. */
 
 import type { CallAddress, ServedRequest, WholeCallResult } from '../../../actors/programs/built-in-program.ts';
-import type { Socket } from '../../../actors/programs/program.ts';
 import { decodeBytes, encodeBytes } from '../../../protocol/byte-text.ts';
 import { type ApiOutput, PodApiClient } from '../../api/api-client.ts';
-import { ageOf, type KernelNote, type KernelProcess, type KernelState } from '../process-state.ts';
-import { closeUdpPort, sendDatagram } from './datagrams.ts';
+import { ageOf, type KernelProcess } from '../process-state.ts';
 import { type Frame, formatHead, parseHead, type RequestHead } from './frames.ts';
 import { noteSent } from './start-up.ts';
 
@@ -25,51 +23,22 @@ export function apiClientOf(process: KernelProcess): PodApiClient {
   return new PodApiClient(process as never, state.api, output);
 }
 
-/** Does what a frame of the program asks for. A stream without a socket is a request to the API, or a look-up. */
+/** Does what a frame of the program asks for. */
 export function carryOut(process: KernelProcess, frame: Frame): void {
-  const { kind, id, head = '', body = '', bytes: size = 0 } = frame;
-  const { sockets, accepted, startUp } = process.state;
-  noteSent(startUp, frame, ageOf(process));
-  const socket = sockets.get(id);
-  if (kind === 'data' && socket !== undefined) {
-    process.streams.write(socket, body as string, size);
-    return;
-  }
-  if (kind === 'option') {
-    const [name = '', value] = head.split(' ');
-    if (socket === undefined) apiClientOf(process).setOption(id, name, Number(value));
-    else process.streams.setOption(socket, name, Number(value));
-    return;
-  }
+  const { kind, id, head = '', body = '' } = frame;
+  noteSent(process.state.startUp, frame, ageOf(process));
   const bytes = typeof body === 'string' ? encodeBytes(body) : body;
   const { first, headers } = parseHead(head);
   if (kind === 'request') {
     const [method = '', url = '', host = '', port] = first;
     apiClientOf(process).request(id, host, Number(port), { method, url, headers, body: bytes });
   } else if (kind === 'response') respond(process, id, Number(first[0]), headers, decodeBytes(bytes));
-  else if (kind === 'connect') {
-    const [host = '', port, from] = first;
-    const call = { host, port: Number(port), isStream: true, ...(from && { localPort: Number(from) }) };
-    sockets.set(id, process.connect(call, { stream: id }));
-  } else if (kind === 'serve') {
-    process.listen(id, 'both', head);
-    process.streams.serve(id);
-  } else if (kind === 'lookup') {
+  else if (kind === 'lookup') {
     const result = process.startCall(lookupOf(head, decodeBytes(bytes)), { stream: id });
     if (result !== undefined) process.state.inbox.push(lookupFrame(id, result));
-  } else if (kind === 'unlisten') process.stopListening(id);
-  else if (kind === 'bind') process.listen(id, 'udp', head);
-  else if (kind === 'unbind') closeUdpPort(process, id);
-  else if (kind === 'datagram') sendDatagram(process, id, head, decodeBytes(bytes));
-  else if (socket === undefined) {
-    if (kind === 'data') apiClientOf(process).send(id, bytes);
-    else if (kind === 'close') apiClientOf(process).cancel(id);
-  } else if (kind === 'end') process.end(socket);
-  else {
-    process.close(socket);
-    sockets.delete(id);
-    accepted.delete(socket.id);
-  }
+  } else if (kind === 'option') apiClientOf(process).setOption(id, first[0] ?? '', Number(first[1]));
+  else if (kind === 'data') apiClientOf(process).send(id, bytes);
+  else if (kind === 'close') apiClientOf(process).cancel(id);
 }
 
 /** A response without a status has the error of the client. */
@@ -113,20 +82,4 @@ export function requestFrame(process: KernelProcess, request: ServedRequest): Fr
   } as const;
   const head = JSON.stringify({ method, path, host, headers, ...route } satisfies RequestHead);
   return { kind: 'request', id, head, body: isBase64 ? Buffer.from(body, 'base64') : body };
-}
-
-/** Returns the frame for a socket that has connected, or that a port has accepted. */
-export function connectionFrame(process: KernelProcess, socket: Socket, note: KernelNote): Frame {
-  const { state } = process;
-  const local = `${socket.peerIp.startsWith('127.') ? '127.0.0.1' : process.ip}:${socket.port}`;
-  if (note?.stream !== undefined)
-    return { kind: 'open', id: note.stream, head: `${local} ${process.carriesHttp(socket) ? 'http' : 'bytes'}` };
-  const id = 2 * ++state.acceptedCount;
-  state.sockets.set(id, socket);
-  state.accepted.set(socket.id, id);
-  return { kind: 'accept', id, head: `${local} ${socket.peerIp}:${socket.peerPort}` };
-}
-
-export function streamOf({ accepted }: KernelState, socket: Socket, note: KernelNote): number {
-  return note?.stream ?? accepted.get(socket.id) ?? 0;
 }

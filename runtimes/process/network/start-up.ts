@@ -21,6 +21,9 @@ const failurePatterns = [
 /** An error that says which server it is about. */
 const addressPattern = /(\.\d{1,3}|\]|::1):\d|(ENOTFOUND|EAI_AGAIN) \w|no such host/;
 
+/** A frame, or what has happened to a connection, whose ID is that of its link. */
+export type StreamEvent = Pick<Frame, 'kind' | 'head'> & { readonly id: number | string };
+
 /** Times are in ms since the start of the process. */
 interface AwaitedServer {
   /** Until when the process waits for it. */
@@ -35,7 +38,7 @@ export interface StartUp {
   /** The servers of which the run has heard, and whether the wait for each was over by then. */
   readonly told: Map<string | number, boolean>;
   /** The servers of its open streams, if it has awaited them. */
-  readonly streams: Map<number, string | number>;
+  readonly streams: Map<StreamEvent['id'], string | number>;
   /** The server that it has last asked for or heard from, unless a client has come since. */
   latest: string | number | undefined;
   hasHadClient: boolean;
@@ -76,7 +79,7 @@ export function takeWaitChanges({ awaited, told }: StartUp): { server: string | 
 }
 
 /** Follows a frame that the process sends. */
-export function noteSent(startUp: StartUp, frame: Frame, nowMs: number): void {
+export function noteSent(startUp: StartUp, frame: StreamEvent, nowMs: number): void {
   if (frame.kind === 'close') noteStream(startUp, frame.id, true, nowMs);
   const server = serverOf(frame);
   if (server === undefined) return;
@@ -93,7 +96,7 @@ export function noteSent(startUp: StartUp, frame: Frame, nowMs: number): void {
 }
 
 /** Follows the frames with which a step of the process begins. */
-export function noteReceived(startUp: StartUp, frames: readonly Frame[], nowMs: number): void {
+export function noteReceived(startUp: StartUp, frames: readonly StreamEvent[], nowMs: number): void {
   startUp.isServing = false;
   for (const { kind, id, head = '' } of frames) {
     if (!['accept', 'request', 'response', 'open', 'data', 'end'].includes(kind)) continue;
@@ -112,14 +115,19 @@ export function noteReceived(startUp: StartUp, frames: readonly Frame[], nowMs: 
 }
 
 /** Notes an event of a stream, and returns its server if that is awaited. */
-function noteStream(startUp: StartUp, id: number, hasEnded: boolean, nowMs: number): AwaitedServer | undefined {
+function noteStream(
+  startUp: StartUp,
+  id: StreamEvent['id'],
+  hasEnded: boolean,
+  nowMs: number,
+): AwaitedServer | undefined {
   const known = startUp.awaited.get(startUp.streams.get(id) ?? '');
   if (known !== undefined) known.lastMs = nowMs;
   if (hasEnded) startUp.streams.delete(id);
   return known;
 }
 
-function serverOf({ kind, head = '' }: Frame): string | number | undefined {
+function serverOf({ kind, head = '' }: StreamEvent): string | number | undefined {
   if (kind === 'lookup') return head.toLowerCase().replace(/\.$/, '');
   if (kind === 'connect') return Number(parseHead(head).first[1]);
   return kind === 'request' ? Number(parseHead(head).first[3]) : undefined;

@@ -3,11 +3,11 @@
 import { X509Certificate } from 'node:crypto';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ClientFaults } from '../../../faults/client-faults.ts';
+import { withAuthority } from '../../../kernel/files/authority.ts';
 import { accountFolder } from '../../../protocol/messages/tokens.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { protobufType } from '../../../protocol/rest/http.ts';
 import { readEnvelope, writeEnvelope } from '../../../protocol/rest/protobuf/envelope.ts';
-import { withAuthority } from '../../../runtimes/api/authority.ts';
 import { startTestCluster } from '../../test-cluster.ts';
 import { ClientPod } from './client-pod.ts';
 

@@ -37,6 +37,46 @@ func sockets([]string) {
 	tcpSockets()
 	udpSockets()
 	rawReads()
+	copiedSockets()
+	localChannels()
+}
+
+// copiedSockets uses sockets through their descriptors.
+func copiedSockets() {
+	first := must(net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}))
+	listener := must(net.FileListener(must(first.File())))
+	first.Close()
+	client := must(net.Dial("tcp", listener.Addr().String())).(*net.TCPConn)
+	must(client.SyscallConn()).Write(func(fd uintptr) bool {
+		tell(syscall.Write(int(fd), []byte("raw ")))
+		tell(syscall.GetsockoptInt(int(fd), syscall.IPPROTO_TCP, syscall.TCP_KEEPIDLE))
+		return true
+	})
+	tell((&net.Buffers{[]byte("and "), []byte("gathered")}).WriteTo(client))
+	client.Close()
+	tell(string(must(io.ReadAll(must(listener.Accept())))))
+}
+
+// localChannels sends more than their buffers hold through a pipe and a Unix socket.
+func localChannels() {
+	pass := func(from io.Reader, to io.WriteCloser) {
+		go func() {
+			to.Write(make([]byte, 1<<20))
+			to.Close()
+		}()
+		tell(io.Copy(io.Discard, struct{ io.Reader }{from}))
+	}
+	reader, writer, _ := os.Pipe()
+	reader.SetReadDeadline(soon())
+	tell(second(reader.Read(make([]byte, 1))), reader.SetReadDeadline(time.Time{}))
+	pass(reader, writer)
+
+	folder := must(os.MkdirTemp("", ""))
+	defer os.RemoveAll(folder)
+	listener := must(net.Listen("unix", folder+"/socket"))
+	client := must(net.Dial("unix", folder+"/socket"))
+	pass(must(listener.Accept()), client)
+	tell(must(os.Stat(folder+"/socket")).Mode().Type(), listener.Close(), len(must(os.ReadDir(folder))))
 }
 
 // rawReads reads from the descriptor of a connection, as gRPC does.
@@ -136,19 +176,9 @@ func udpSockets() {
 	tell(string(buffer[:n]), sender.(*net.UDPAddr), err)
 }
 
-// descriptors tries what needs the kernel of Linux.
+// descriptors tries what is not simulated.
 func descriptors([]string) {
-	listener := must(net.ListenTCP("tcp", &net.TCPAddr{Port: 80}))
-	tell(second(listener.File()))
-	conn := must(net.Dial("tcp", listener.Addr().String())).(*net.TCPConn)
-	var err error
-	must(conn.SyscallConn()).Write(func(fd uintptr) bool {
-		_, err = syscall.Write(int(fd), make([]byte, 1))
-		return true
-	})
-	tell(err)
-	conn.Close()
-	tell(second(net.Listen("tcp6", ":80")), second(net.Dial("unix", "/none.sock")) != nil, second(net.ListenIP("ip4:1", nil)) != nil)
+	tell(second(net.Listen("tcp6", ":81")), second(net.Dial("unix", "/none.sock")) != nil, second(net.ListenIP("ip4:1", nil)) != nil)
 	tell(second(net.ListenMulticastUDP("udp4", nil, &net.UDPAddr{IP: net.IPv4(224, 0, 0, 251), Port: 5353})) != nil)
 	own := must(must(net.InterfaceByName("eth0")).Addrs())[0].(*net.IPNet).IP.String()
 	tell(own == os.Getenv("IP"), must(net.Dial("udp", "10.96.0.10:53")).LocalAddr().(*net.UDPAddr).IP.String() == own)

@@ -1,64 +1,46 @@
-// Sockets, names and interfaces go to the package troupe. Unix sockets stay within the process.
+// Sockets are those of Linux. Names, interfaces and connections to the API server go to the package troupe.
 
 package net
 
 import (
 	"context"
-	"internal/poll"
-	"runtime"
+	"os"
 	"syscall"
 )
 
 var (
-	// TroupeOpen connects a socket, or opens a port if remote is nil.
-	TroupeOpen   func(ctx context.Context, network string, local, remote Addr) (TroupeSocket, error)
+	// TroupeDial returns a connection that takes the place of a socket, or nil.
+	TroupeDial   = func(remote *TCPAddr) (*TCPConn, error) { return nil, nil }
 	TroupeLookup func(ctx context.Context, host string) ([]IPAddr, error)
 	// TroupeInterfaces has the interfaces of the pod, and TroupeAddresses returns the address of each.
 	TroupeInterfaces []Interface
 	TroupeAddresses  = func() []Addr { return nil }
 )
 
-// TroupeConn returns the connection that a program sees of a socket.
-func TroupeConn(s TroupeSocket) *TCPConn { return &TCPConn{conn{troupeFD("tcp", syscall.AF_INET, s)}} }
-
-func troupeFD(network string, family int, s TroupeSocket) *netFD {
-	fd := &netFD{pfd: poll.FD{Sysfd: syscall.TroupeSocket}, family: family, net: network, troupe: s}
-	if s != nil {
-		fd.laddr, fd.raddr, fd.isConnected = s.LocalAddr(), s.RemoteAddr(), s.RemoteAddr() != nil
+// TroupePipe returns the two ends of a connection within the process, which look like those of TCP.
+func TroupePipe(client, server Addr) (near, far *TCPConn, _ error) {
+	pair, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return nil, nil, os.NewSyscallError("socketpair", err)
 	}
-	return fd
+	end := func(descriptor int, local, remote Addr) *TCPConn {
+		fd := newFD(descriptor, syscall.AF_INET, syscall.SOCK_STREAM, "tcp")
+		fd.init()
+		fd.isConnected = true
+		fd.setAddr(local, remote)
+		return &TCPConn{conn{fd}}
+	}
+	return end(pair[0], client, server), end(pair[1], server, client), nil
 }
 
 // socket is behind every way to dial and to listen.
 func socket(ctx context.Context, network string, family, sotype, proto int, ipv6only bool, laddr, raddr sockaddr, control func(context.Context, string, string, syscall.RawConn) error) (*netFD, error) {
-	switch {
-	case family == syscall.AF_UNIX && sotype == syscall.SOCK_DGRAM:
-		runtime.TroupeOmit("a Unix datagram socket between processes")
-	case family == syscall.AF_UNIX:
-		runtime.TroupeOmit("a Unix socket between processes")
-	case sotype == syscall.SOCK_RAW:
-		runtime.TroupeOmit("a raw IP socket")
-	case TroupeOpen == nil:
-		runtime.TroupeOmit("a socket that a dependency opens in its init")
-	default:
-		unconnected := troupeFD(network, family, nil)
-		if control != nil {
-			address, version := raddr, "4"
-			if raddr == nil {
-				address = laddr
-			}
-			if family == syscall.AF_INET6 {
-				version = "6"
-			}
-			if err := control(ctx, network[:3]+version, address.String(), newRawConn(unconnected)); err != nil {
-				return nil, err
-			}
+	if remote, isTCP := raddr.(*TCPAddr); isTCP && remote != nil {
+		if conn, err := TroupeDial(remote); err != nil {
+			return nil, err
+		} else if conn != nil {
+			return conn.fd, nil
 		}
-		s, err := TroupeOpen(ctx, network, laddr, raddr)
-		if err != nil {
-			return nil, mapErr(err)
-		}
-		return troupeFD(network, family, s).troupeInherit(unconnected), nil
 	}
 	return goSocket(ctx, network, family, sotype, proto, ipv6only, laddr, raddr, control)
 }

@@ -38,7 +38,8 @@ func troupeSleepInLoop(gp *g) {
 // troupeNoteBlocking is called when a goroutine parks. Waits for the collector or in a system call do not end its loop.
 func troupeNoteBlocking(gp *g, reason waitReason) {
 	switch reason {
-	case waitReasonSleep, waitReasonSelect, waitReasonChanReceive, waitReasonChanSend, waitReasonSyncCondWait, waitReasonSyncWaitGroupWait:
+	case waitReasonSleep, waitReasonIOWait, waitReasonSelect, waitReasonChanReceive, waitReasonChanSend,
+		waitReasonSyncCondWait, waitReasonSyncWaitGroupWait:
 		gp.troupe = troupePolling{}
 	}
 }

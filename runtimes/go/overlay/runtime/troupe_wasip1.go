@@ -40,38 +40,39 @@ func troupeStack(into unsafe.Pointer, size uint32) uint32
 //go:noescape
 func TroupeOmit(what string)
 
-// troupeSyscall makes a system call of Linux for a goroutine. It returns the result, a negated error, or troupeWaits.
+// A TroupeCall is a system call of Linux. The host sets its result, or a negated error.
+type TroupeCall struct {
+	Number uintptr
+	Args   [6]uintptr
+	Result int
+}
+
+// troupeSyscall makes a TroupeCall for a goroutine. It returns false if that has to wait, and then to call again.
 //
 //go:wasmimport troupe syscall
 //go:noescape
-func troupeSyscall(call unsafe.Pointer, goroutine uint32) int64
+func troupeSyscall(call unsafe.Pointer, goroutine uint32) bool
 
 // troupeWoken returns a goroutine that is to go on, or 0.
 //
 //go:wasmimport troupe woken
 func troupeWoken() uint32
 
-// troupeWaits is ERESTARTSYS.
-const troupeWaits = -512
-
 // troupeWaiting counts the goroutines that wait in a system call, or are held.
 var troupeWaiting int
 
-// TroupeSyscall makes a system call, given as its number and arguments. One that takes time stops only its caller.
-func TroupeSyscall(call *[7]uintptr) int64 {
-	for {
-		if result := troupeSyscall(unsafe.Pointer(call), uint32(uintptr(unsafe.Pointer(getg())))); result != troupeWaits {
-			troupePassCall(call[0])
-			return result
-		}
+// TroupeSyscall makes a system call. One that takes time stops only its caller.
+func TroupeSyscall(call *TroupeCall) {
+	for !troupeSyscall(unsafe.Pointer(call), uint32(uintptr(unsafe.Pointer(getg())))) {
 		troupeWait()
 	}
+	troupePassCall(call.Number)
 }
 
 // troupeWait parks the caller until the host wakes it.
 func troupeWait() {
 	troupeWaiting++
-	gopark(nil, nil, waitReasonIOWait, traceBlockNet, 1)
+	gopark(nil, nil, waitReasonZero, traceBlockNet, 1)
 	troupeWaiting--
 }
 

@@ -1,43 +1,22 @@
-// This package is built from its files for Linux. Their system calls go to the host: see kernel/linux-calls.ts.
+// This package is built from its files for Linux. Their system calls go to the host: see kernel/linux/linux-calls.ts.
 
 package syscall
 
-import (
-	"runtime"
-	"unsafe"
-)
+import "runtime"
 
 // TroupeFileWatchers are called with the path of each mounted file that the kubelet changes.
 var TroupeFileWatchers []func(path string)
-
-// TroupeSocket is the descriptor of every socket. No file has it.
-const TroupeSocket = 1 << 30
-
-// TroupeRead reads from a descriptor above TroupeSocket, which a connection has during RawConn.Read.
-var TroupeRead func(fd uintptr, into []byte) (int, Errno)
-
-// TroupeSetOption sets an option of a descriptor that a socket has during RawConn.Control, or returns false.
-var TroupeSetOption func(fd, level, option uintptr, value int) bool
 
 // A stack may move while its goroutine waits, so all that the arguments point to is on the heap.
 // As on amd64, the second result is the third argument, which some callers of mremap rely on.
 //
 //go:uintptrescapes
 func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {
-	if trap == SYS_READ && int(a1) > TroupeSocket && TroupeRead != nil {
-		n, err := TroupeRead(a1, unsafe.Slice((*byte)(unsafe.Pointer(a2)), a3))
-		return uintptr(n), a3, err
+	call := runtime.TroupeCall{Number: trap, Args: [6]uintptr{a1, a2, a3, a4, a5, a6}}
+	if runtime.TroupeSyscall(&call); call.Result < 0 {
+		return ^uintptr(0), 0, Errno(-call.Result)
 	}
-	if trap == SYS_SETSOCKOPT && a5 == 4 && a4 != 0 && TroupeSetOption != nil {
-		if TroupeSetOption(a1, a2, a3, int(*(*int32)(unsafe.Pointer(a4)))) {
-			return 0, a3, 0
-		}
-	}
-	result := runtime.TroupeSyscall(&[7]uintptr{trap, a1, a2, a3, a4, a5, a6})
-	if result < 0 {
-		return ^uintptr(0), 0, Errno(-result)
-	}
-	return uintptr(result), a3, 0
+	return uintptr(call.Result), a3, 0
 }
 
 //go:uintptrescapes

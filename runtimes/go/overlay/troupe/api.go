@@ -11,6 +11,7 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"net/netip"
 	"os"
 	"slices"
 	"strconv"
@@ -20,13 +21,15 @@ import (
 
 var serviceHost, servicePort = os.Getenv("KUBERNETES_SERVICE_HOST"), os.Getenv("KUBERNETES_SERVICE_PORT")
 
-func init() { http.TroupeRoundTrip = roundTrip }
+func init() { http.TroupeRoundTrip, net.TroupeDial = roundTrip, dialAPI }
 
 // isAPI returns whether an address is that of the Service kubernetes, or the port of an API server.
 func isAPI(host, port string) bool {
 	isService := host == serviceHost || strings.HasPrefix("kubernetes.default.svc.", host+".") || strings.HasPrefix(host, "kubernetes.default.svc.")
 	return (isService && port == servicePort) || (port == "6443" && host != "")
 }
+
+func isAPIAddress(peer *net.TCPAddr) bool { return isAPI(peer.IP.String(), strconv.Itoa(peer.Port)) }
 
 func roundTrip(_ *http.Transport, request *http.Request) (*http.Response, error) {
 	if request.URL == nil || request.URL.Scheme != "https" {
@@ -73,16 +76,17 @@ func callAPI(host, port string, request *http.Request) (*http.Response, error) {
 }
 
 func requestError(host, port string, err error) error {
-	peer := tcpAddr(net.JoinHostPort(host, port))
+	address, _ := netip.ParseAddrPort(net.JoinHostPort(host, port))
+	peer := net.TCPAddrFromAddrPort(address)
 	switch errno, isErrno := err.(syscall.Errno); {
 	case err == failures["unknown-name"]:
 		return &net.OpError{Op: "dial", Net: "tcp", Err: &net.DNSError{Err: err.Error(), Name: host, IsNotFound: true}}
 	case errno == syscall.ECONNRESET:
 		return &net.OpError{Op: "read", Net: "tcp", Addr: peer, Err: os.NewSyscallError("read", errno)}
 	case errno == syscall.ETIMEDOUT:
-		return dialError(peer, context.DeadlineExceeded)
+		return &net.OpError{Op: "dial", Net: "tcp", Addr: peer, Err: os.ErrDeadlineExceeded}
 	case isErrno:
-		return dialError(peer, err)
+		return &net.OpError{Op: "dial", Net: "tcp", Addr: peer, Err: os.NewSyscallError("connect", errno)}
 	}
 	return err
 }
@@ -127,9 +131,15 @@ func (b *responseBody) Close() error {
 }
 
 // dialAPI returns a connection for a client that speaks HTTP/1.1 itself, to upgrade it to SPDY or a WebSocket.
-func dialAPI(peer *net.TCPAddr) *stream {
-	client, server := pipe(&net.TCPAddr{IP: net.IPv4zero}, peer)
-	plainPeers[peer] = true
+// For any other server it returns nil.
+func dialAPI(peer *net.TCPAddr) (*net.TCPConn, error) {
+	if !isAPIAddress(peer) {
+		return nil, nil
+	}
+	client, server, err := net.TroupePipe(&net.TCPAddr{IP: net.IPv4zero}, peer)
+	if err != nil {
+		return nil, err
+	}
 	go func() {
 		defer server.Close()
 		reader := bufio.NewReader(server)
@@ -151,7 +161,7 @@ func dialAPI(peer *net.TCPAddr) *stream {
 		io.WriteString(server, "\r\n")
 		splice(server, response.Body.(*responseBody).stream)
 	}()
-	return client
+	return client, nil
 }
 
 func formatHead(first string, header http.Header) string {

@@ -1,4 +1,4 @@
-// The pod's network: names and connections.
+// What the pod's network has besides sockets: names, interfaces, and the TLS that simulated servers lack.
 
 package troupe
 
@@ -8,21 +8,37 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/binary"
 	"net"
-	"net/netip"
-	"os"
 	"runtime"
-	"strconv"
 	"strings"
-	"syscall"
 	"time"
 )
 
-// plainPeers has the addresses of the open connections to simulated servers, which speak no TLS.
-var plainPeers = map[net.Addr]bool{}
+// hostAddress returns the address of the pod.
+//
+//go:wasmimport troupe address
+func hostAddress() uint32
+
+// hostIsPlain returns whether the connection between two ports is to a simulated server.
+//
+//go:wasmimport troupe isPlain
+func hostIsPlain(localPort, peerPort uint32) bool
 
 func init() {
-	net.TroupeLookup, net.TroupeOpen, tls.TroupeClient = lookup, openSocket, endTLS
+	net.TroupeLookup, tls.TroupeClient = lookup, endTLS
+	const up = net.FlagUp | net.FlagRunning
+	net.TroupeInterfaces = []net.Interface{
+		{Index: 1, MTU: 65536, Name: "lo", Flags: up | net.FlagLoopback},
+		{Index: 2, MTU: 1500, Name: "eth0", Flags: up | net.FlagBroadcast | net.FlagMulticast},
+	}
+	net.TroupeAddresses = func() []net.Addr {
+		podIP := net.IP(binary.BigEndian.AppendUint32(nil, hostAddress()))
+		return []net.Addr{
+			&net.IPNet{IP: net.IPv4(127, 0, 0, 1), Mask: net.CIDRMask(8, 32)},
+			&net.IPNet{IP: podIP.To16(), Mask: net.CIDRMask(24, 32)},
+		}
+	}
 }
 
 func lookup(ctx context.Context, host string) (found []net.IPAddr, _ error) {
@@ -39,61 +55,6 @@ func lookup(ctx context.Context, host string) (found []net.IPAddr, _ error) {
 		found = append(found, net.IPAddr{IP: net.ParseIP(ip)})
 	}
 	return found, nil
-}
-
-func tcpAddr(text string) *net.TCPAddr {
-	address, _ := netip.ParseAddrPort(text)
-	return net.TCPAddrFromAddrPort(address)
-}
-
-// connectError returns an error of the network in the words of the system call.
-func connectError(err error) error {
-	if errno, ok := err.(syscall.Errno); ok {
-		return os.NewSyscallError("connect", errno)
-	}
-	return err
-}
-
-// dialError returns the error of a connection that could not be opened.
-func dialError(peer net.Addr, err error) error {
-	if err == context.DeadlineExceeded {
-		err = os.ErrDeadlineExceeded
-	}
-	return &net.OpError{Op: "dial", Net: peer.Network(), Addr: peer, Err: connectError(err)}
-}
-
-func openSocket(ctx context.Context, network string, local, remote net.Addr) (net.TroupeSocket, error) {
-	if peer, ok := remote.(interface{ AddrPort() netip.AddrPort }); ok && !peer.AddrPort().Addr().Unmap().Is4() {
-		return nil, connectError(syscall.ENETUNREACH)
-	}
-	if strings.HasPrefix(network, "udp") {
-		return openUDP(network, local.(*net.UDPAddr), remote)
-	} else if remote == nil {
-		return listen(network, local.(*net.TCPAddr))
-	}
-	return dial(ctx, local.(*net.TCPAddr), remote.(*net.TCPAddr))
-}
-
-func dial(ctx context.Context, from, peer *net.TCPAddr) (net.TroupeSocket, error) {
-	host, port := peer.IP.String(), strconv.Itoa(peer.Port)
-	if isAPI(host, port) {
-		return dialAPI(tcpAddr(host + ":" + port)), nil
-	}
-	head := host + " " + port
-	if from != nil && from.Port != 0 {
-		head += " " + strconv.Itoa(from.Port)
-	}
-	s := open(frameConnect, head, nil)
-	answer, err := s.answer(ctx)
-	if err != nil {
-		return nil, connectError(err)
-	}
-	local, kind, _ := strings.Cut(answer, " ")
-	s.local, s.remote = tcpAddr(local), tcpAddr(host+":"+port)
-	if kind == "http" {
-		plainPeers[s.remote] = true
-	}
-	return &connection{s}, nil
 }
 
 var standIns = map[string]*tls.Config{}
@@ -123,19 +84,26 @@ func endTLS(conn net.Conn, config *tls.Config) (net.Conn, *tls.Config) {
 	if conn == nil {
 		return conn, config
 	}
-	peer, ok := conn.RemoteAddr().(*net.TCPAddr)
-	if !ok || !plainPeers[peer] {
+	local, hasLocal := conn.LocalAddr().(*net.TCPAddr)
+	peer, hasPeer := conn.RemoteAddr().(*net.TCPAddr)
+	if !hasLocal || !hasPeer || local == nil || peer == nil {
 		return conn, config
 	}
-	if host, port, _ := net.SplitHostPort(peer.String()); !isAPI(host, port) {
+	if !isAPIAddress(peer) {
+		if !hostIsPlain(uint32(local.Port), uint32(peer.Port)) {
+			return conn, config
+		}
 		runtime.TroupeOmit("the check of the certificate of a simulated server")
 	}
-	client, server := pipe(conn.LocalAddr(), peer)
+	client, server, err := net.TroupePipe(local, peer)
+	if err != nil {
+		return conn, config
+	}
 	name := peer.IP.String()
 	if config != nil && config.ServerName != "" {
 		name = config.ServerName
 	}
 	config = standIn(name)
 	go splice(tls.Server(server, config), conn)
-	return net.TroupeConn(client), config
+	return client, config
 }

@@ -16,7 +16,6 @@ import (
 	"net/http"
 	"runtime"
 	"strconv"
-	"syscall"
 	"time"
 )
 
@@ -104,11 +103,7 @@ func newTransport(to route) *http.Transport {
 		DisableCompression: true,
 		IdleConnTimeout:    90 * time.Second,
 		DialContext: func(context.Context, string, string) (net.Conn, error) {
-			client, server := pipe(tcpAddr(to.Client+":40000"), tcpAddr(to.Local))
-			if !enqueue(server) {
-				return nil, dialError(client.remote, syscall.ECONNREFUSED)
-			}
-			return net.TroupeConn(client), nil
+			return net.Dial("tcp", to.Local)
 		},
 	}
 	if to.IsGRPC {

@@ -1,4 +1,4 @@
-// Package troupe connects a program to the simulated cluster. It exchanges frames with its host: see process/frames.ts.
+// Package troupe connects a program to the simulated cluster. What is no system call travels as frames: see process/frame-bytes.ts.
 //
 // There is one thread, and goroutines switch only where they block, unlock or make a system call. So nothing here needs a
 // lock, but no call that may take one, such as a method of a context, may come between a check and what rests on it.
@@ -20,21 +20,10 @@ const (
 	frameData
 	frameEnd
 	frameClose
-	_ // Earlier releases dial with this frame.
 	frameOpen
-	_ // They listen with this one.
-	frameUnlisten
-	frameAccept
 	frameLookup
 	frameSignal
 	frameFileChanged
-	frameBind
-	frameUnbind
-	frameDatagram
-	frameConnect
-	frameServe
-	frameOption
-	frameWritable
 )
 
 //go:wasmimport troupe send
@@ -90,10 +79,6 @@ func readFrames() {
 			}
 		case frameRequest:
 			go serve(id, head, body)
-		case frameAccept:
-			accept(id, head)
-		case frameDatagram:
-			receiveDatagram(int(id), head, body)
 		default:
 			if s := streams[id]; s != nil {
 				s.receive(kind, head, body)

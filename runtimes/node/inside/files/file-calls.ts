@@ -3,9 +3,9 @@
  * is first copied to the kernel. All of them throw a `Failure`.
  */
 
+import type { InodeStatus } from '../../../../kernel/files/file-status.ts';
+import { openFlags } from '../../../../kernel/files/open-flags.ts';
 import { decodeBytes, encodeBytes } from '../../../../protocol/byte-text.ts';
-import type { InodeStatus } from '../../../process/files/file-status.ts';
-import { openFlags } from '../../../process/files/open-flags.ts';
 import { type ImageEntry, imageFolder, isImageDirectory, isImageFile } from '../../image/image-format.ts';
 import { builtin } from '../internals.ts';
 import { ask, image, setup, tell } from '../kernel.ts';

@@ -1,6 +1,6 @@
 /** The status of a file, in the forms that Node's bindings return. */
 
-import type { InodeStatus } from '../../../process/files/file-status.ts';
+import type { InodeStatus } from '../../../../kernel/files/file-status.ts';
 import { nativeBinding } from '../internals.ts';
 import { typeMask } from './file-calls.ts';
 

@@ -1,6 +1,6 @@
 /** `fs.watch` and `fs.watchFile`. Both compare what is at a path with what was there. */
 
-import type { InodeStatus } from '../../../process/files/file-status.ts';
+import type { InodeStatus } from '../../../../kernel/files/file-status.ts';
 import { Handle } from '../handle.ts';
 import { builtin, errnoOf } from '../internals.ts';
 import { omit } from '../kernel.ts';

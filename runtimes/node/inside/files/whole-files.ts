@@ -1,6 +1,6 @@
 /** What Node's native code does with several calls for files. All of it throws a `Failure`. */
 
-import { openFlags } from '../../../process/files/open-flags.ts';
+import { openFlags } from '../../../../kernel/files/open-flags.ts';
 import { builtin } from '../internals.ts';
 import { random } from '../random.ts';
 import { calls, isDirectory } from './file-calls.ts';

@@ -42,6 +42,8 @@ class UDP extends Handle {
 
   connect(ip: string, port: number): number {
     this.#peer = addressOf(ip, port);
+    if (!withoutMapping(ip).includes(':'))
+      send({ kind: 'associate', id: this.#local?.port ?? 0, head: `${withoutMapping(ip)}:${port}` });
     return 0;
   }
 
@@ -51,6 +53,7 @@ class UDP extends Handle {
 
   disconnect(): number {
     this.#peer = undefined;
+    send({ kind: 'associate', id: this.#local?.port ?? 0 });
     return 0;
   }
 

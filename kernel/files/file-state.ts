@@ -1,0 +1,80 @@
+/** What the kernel knows of a process's files between its steps: inodes, open files and locks. */
+
+import type { PagedFile } from '../../protocol/files/file-content.ts';
+import type { FileLock } from '../../protocol/files/locks.ts';
+import type { Description } from '../calls/readiness.ts';
+import type { Inode } from './inodes.ts';
+
+/** A file, whatever its name is by now. */
+export interface KnownInode {
+  readonly number: number;
+  path: string;
+  /** Whether the path leads to it. Otherwise it lives on only here, for those who have it open. */
+  isLinked: boolean;
+  status: Inode;
+  content: PagedFile;
+  /** The text that `content` was made from, if the file is stored as one. */
+  text?: string | undefined;
+  /** The stored attributes that `status` was last made from, or into. */
+  attributes?: unknown;
+  /** Whether all its data is known to have blocks. ext4 allocates those of new data only when it writes them back. */
+  isAllocated?: boolean;
+}
+
+/** Something of the file system that is open: a file, a directory or a device. */
+export interface DiskFile extends Description {
+  readonly kind: 'disk';
+  readonly inode: KnownInode;
+  position: number;
+  /** The names of a directory, as they were when it was first read. */
+  names?: readonly string[];
+  /** Whether it has emptied its file. ext4 then writes the new data when it is closed. */
+  hasEmptied?: boolean;
+}
+
+export interface HeldLock extends FileLock {
+  readonly inode: KnownInode;
+  /** Undefined for a lock of the whole process. */
+  readonly owner: DiskFile | undefined;
+}
+
+/** A part of a process's memory from `mmap`. */
+export interface FileMapping {
+  /** What the program has got. */
+  readonly pointer: number;
+  readonly length: number;
+  readonly offset: number;
+  /** Undefined unless it follows a file. */
+  readonly inode: KnownInode | undefined;
+}
+
+export interface FileState {
+  /** The inodes that the process has met, by their paths. */
+  readonly inodes: Map<string, KnownInode>;
+  inodeCount: number;
+  directory: string;
+  umask: number;
+  locks: HeldLock[];
+  /** Whether they have changed since the node was told. */
+  hasOtherLocks: boolean;
+  /** The locks that threads have asked the node for. */
+  readonly wanted: Map<number, { readonly lock: HeldLock; readonly waits: boolean }>;
+  /** The numbers of the errors with which the disk has failed its calls. */
+  readonly diskErrors: Set<number>;
+  /** The files of volumes that it has read, by their paths, with how long it had run at the time. */
+  readonly reads: Map<string, { readonly firstMs: number; lastMs: number }>;
+}
+
+export function initialFiles(directory: string): FileState {
+  return {
+    inodes: new Map(),
+    inodeCount: 0,
+    directory,
+    umask: 0o022,
+    locks: [],
+    hasOtherLocks: false,
+    wanted: new Map(),
+    diskErrors: new Set(),
+    reads: new Map(),
+  };
+}

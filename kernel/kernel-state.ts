@@ -1,0 +1,34 @@
+/** All that the kernel knows of a process between its steps. It is plain data, so a run can be saved and restored. */
+
+import { errnoOf } from './calls/errors.ts';
+import { initialWaits, settle, type WaitState, wake } from './calls/waits.ts';
+import { type DescriptorTable, makeTable } from './descriptors.ts';
+import { standardStreams } from './files/disk-files.ts';
+import { type FileMapping, type FileState, initialFiles } from './files/file-state.ts';
+import { initialNetwork, type NetworkState } from './sockets/sockets.ts';
+
+export interface KernelState {
+  readonly descriptors: DescriptorTable;
+  readonly files: FileState;
+  readonly network: NetworkState;
+  readonly waits: WaitState;
+  /** The `Memory` of its runtime keeps them. */
+  mappings: readonly FileMapping[];
+}
+
+/** Returns the state of a process that has only its three standard streams. */
+export function initialKernel(directory = '/'): KernelState {
+  const files = initialFiles(directory);
+  const descriptors = makeTable(standardStreams(files));
+  return { descriptors, files, network: initialNetwork(), waits: initialWaits(), mappings: [] };
+}
+
+/** Wakes the threads whose sync has ended. */
+export function endSync({ files, waits }: KernelState, threads: readonly number[], hasFailed: boolean): void {
+  const errno = errnoOf('Input/output error');
+  if (hasFailed) files.diskErrors.add(errno);
+  for (const thread of threads) {
+    if (hasFailed) settle(waits, thread, -errno);
+    wake(waits, thread);
+  }
+}

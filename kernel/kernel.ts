@@ -1,0 +1,177 @@
+/** The kernel during one step of a process: it makes the calls of its threads, and keeps those that have to wait. */
+
+import { type FileChange, fileCallOf } from '../protocol/files/changes.ts';
+import { CallFailure, fail } from './calls/errors.ts';
+import { dropInterest } from './calls/readiness.ts';
+import { isWait, resume, type Sleeper, sleep, type Wait } from './calls/waits.ts';
+import { addDescriptor, descriptorAt, removeDescriptor } from './descriptors.ts';
+import { DiskFiles, type WriteListener } from './files/disk-files.ts';
+import { isDiskErrno } from './files/error-words.ts';
+import { releaseLocks, reportLocks } from './files/file-locks.ts';
+import type { DiskFile } from './files/file-state.ts';
+import { missing } from './files/file-system.ts';
+import { FileTree } from './files/file-tree.ts';
+import { LimitError } from './files/limits.ts';
+import type { Host } from './host.ts';
+import type { KernelState } from './kernel-state.ts';
+import type { OpenFile } from './open-files.ts';
+import { closePipe } from './pipes.ts';
+import type { Network } from './sockets/sockets.ts';
+import { closeTcp } from './sockets/tcp.ts';
+import { closeUdp } from './sockets/udp.ts';
+import { closeUnix } from './sockets/unix.ts';
+
+/** `AT_FDCWD`. */
+export const workingDirectory = -100;
+
+export class Kernel {
+  readonly host: Host;
+  readonly state: KernelState;
+  readonly network: Network;
+  /** The thread that makes the present call, and how it has waited if it makes that call again. */
+  thread = 0;
+  resumed: Sleeper | undefined;
+  readonly #listener: WriteListener;
+  #tree: FileTree | undefined;
+  #disk: DiskFiles | undefined;
+  /** The threads that have begun a sync. */
+  readonly #syncing: number[] = [];
+  /** How many of the step's changes the host has counted. */
+  #countedChanges = 0;
+  #isKilled = false;
+
+  constructor(host: Host, state: KernelState, listener: WriteListener) {
+    this.host = host;
+    this.state = state;
+    this.network = { host, state: state.network, waits: state.waits };
+    this.#listener = listener;
+  }
+
+  /** The names and inodes of the file system. Most steps need neither these nor `disk`. */
+  get tree(): FileTree {
+    this.#tree ??= new FileTree(this.host, this.state.files);
+    return this.#tree;
+  }
+
+  get disk(): DiskFiles {
+    this.#disk ??= new DiskFiles(this.tree, this.#listener);
+    return this.#disk;
+  }
+
+  /**
+   * Makes a call for a thread. Returns its result, why it has failed, or what the thread waits for. Once that is among
+   * `state.waits.woken`, the runtime makes the same call again, or takes its result with `takeResult`.
+   */
+  call<Result>(thread: number, work: () => Result | Wait): Result | CallFailure | Wait {
+    const resumed = resume(this.host, this.state.waits, thread);
+    this.thread = thread;
+    this.resumed = resumed;
+    const outcome = this.#attempt(work);
+    if (isWait(outcome)) this.#sleep(thread, outcome);
+    if (resumed?.wait.for === 'readiness' && resumed.wait.held) this.release(resumed.wait.held as OpenFile);
+    return outcome;
+  }
+
+  /** Returns the result or the negated error of a woken thread whose call need not be made again. */
+  takeResult(thread: number): number | undefined {
+    const { waits } = this.state;
+    return waits.sleepers.get(thread)?.result === undefined ? undefined : resume(this.host, waits, thread)?.result;
+  }
+
+  #attempt<Result>(work: () => Result): Result | CallFailure {
+    try {
+      return work();
+    } catch (error) {
+      if (error instanceof CallFailure) {
+        if (isDiskErrno(error.errno)) this.state.files.diskErrors.add(error.errno);
+        return error;
+      }
+      if (!(error instanceof LimitError)) throw error;
+      this.host.notSimulated(error.message);
+      return new CallFailure('No space left on device');
+    }
+  }
+
+  #sleep(thread: number, wait: Wait): void {
+    if (wait.for === 'sync') this.#syncing.push(thread);
+    if (wait.for === 'readiness' && wait.held) (wait.held as OpenFile).references++;
+    sleep(this.host, this.state.waits, thread, wait);
+  }
+
+  /** Returns the file of a descriptor. A call that has waited on one goes on with that. @throws CallFailure */
+  fileAt(fd: number): OpenFile {
+    const wait = this.resumed?.wait;
+    const held = wait?.for === 'readiness' ? (wait.held as OpenFile | undefined) : undefined;
+    const file = held ?? descriptorAt(this.state.descriptors, fd).file;
+    if (file.kind === 'disk') this.tree.refresh(file.inode);
+    return file;
+  }
+
+  /** Returns the file of a descriptor if it is in the file system, and fails with an error for any other. */
+  diskFileAt(fd: number, error: CallFailure['error'] = 'Invalid argument'): DiskFile {
+    const file = this.fileAt(fd);
+    return file.kind === 'disk' ? file : fail(error);
+  }
+
+  /** Gives a file the lowest free descriptor. @throws CallFailure */
+  add(file: OpenFile, closesOnExec = false): number {
+    return addDescriptor(this.state.descriptors, file, closesOnExec);
+  }
+
+  /** Closes a descriptor. Any descriptor of a file takes the process's locks on it along. @throws CallFailure */
+  close(fd: number): void {
+    const file = removeDescriptor(this.state.descriptors, fd);
+    if (file.kind === 'disk') releaseLocks(this.state.files, file, undefined);
+    this.release(file);
+  }
+
+  /** Gives up a reference to a file, which ends with its last one. */
+  release(file: OpenFile): void {
+    if (--file.references > 0) return;
+    for (const interest of file.interests) dropInterest(interest);
+    if (file.kind === 'disk') this.disk.release(file);
+    else if (file.kind === 'tcp') closeTcp(this.network, file);
+    else if (file.kind === 'udp') closeUdp(this.network, file);
+    else if (file.kind === 'unix') closeUnix(this.network, file);
+    else if (file.kind === 'pipe') closePipe(this.state.waits, file);
+    else if (file.kind === 'epoll') for (const interest of file.watched) dropInterest(interest);
+  }
+
+  /** Returns the absolute path of a name, which may be relative to an open directory. @throws CallFailure */
+  resolve(fd: number, name: string): string {
+    if (name === '') fail(missing);
+    const isOpen = !name.startsWith('/') && (fd | 0) !== workingDirectory;
+    const inode = isOpen ? this.diskFileAt(fd, 'Not a directory').inode : undefined;
+    if (inode !== undefined && inode.status.type !== 'directory') fail('Not a directory');
+    if (inode?.isLinked === false) fail(missing);
+    const path = name.startsWith('/') ? name : `${inode?.path ?? this.state.files.directory}/${name}`;
+    return path.replace(/\/(\.?\/)+/g, '/');
+  }
+
+  /** Returns whether a fault has killed the process at one of its changes of files so far. */
+  isKilled(): boolean {
+    const changes = this.#tree?.changes;
+    while (!this.#isKilled && changes !== undefined && this.#countedChanges < changes.length) {
+      const change = changes[this.#countedChanges++] as FileChange;
+      const call = fileCallOf(change);
+      this.#isKilled = call !== undefined && this.host.countFileCall(call, change.path);
+    }
+    return this.#isKilled;
+  }
+
+  /** Whether the step has changed the file system so far. */
+  get hasChangedFiles(): boolean {
+    return this.#tree !== undefined && this.#tree.changes.length > 0;
+  }
+
+  /** Ends the step: its changes go to the volumes, and its locks to the node. Returns `isKilled`. */
+  finish(): boolean {
+    const { files } = this.state;
+    const isKilled = this.isKilled();
+    this.#tree?.finish(this.#syncing);
+    const hasOtherNames =
+      files.locks.length > 0 && this.#tree?.changes.some((one) => one.do === 'rename' || one.do === 'put');
+    if (files.hasOtherLocks || hasOtherNames) reportLocks(this.tree);
+    return isKilled;
+  }
+}

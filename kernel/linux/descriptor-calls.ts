@@ -1,0 +1,186 @@
+/** The calls that make, copy, control and close descriptors of any kind, and those for locks. */
+
+import { fail, refuse } from '../calls/errors.ts';
+import type { CallOutcome } from '../calls/waits.ts';
+import { addDescriptor, descriptorAt, descriptorsMax } from '../descriptors.ts';
+import { makeCounter } from '../event-counters.ts';
+import { findConflict, takeLock, unlock } from '../files/file-locks.ts';
+import type { DiskFile } from '../files/file-state.ts';
+import { openFlags, readOnly, writeOnly } from '../files/open-flags.ts';
+import type { OpenFile } from '../open-files.ts';
+import { makePipe, pipeBytesMax, unreadInPipe } from '../pipes.ts';
+import { bytesOf, sizeOfQueue } from '../sockets/byte-queue.ts';
+import { type CallTable, type LinuxKernel, writeNumber } from './linux-kernel.ts';
+
+const { closeOnExec, nonBlocking } = openFlags;
+/** What `F_SETFL` changes. */
+const statusFlags = openFlags.append | nonBlocking;
+
+export const descriptorCalls: CallTable = {
+  close: (k, fd) => k.close(fd),
+  dup: (k, fd) => k.add(k.fileAt(fd)),
+  dup2(k, fd, to) {
+    k.fileAt(fd);
+    return fd === to ? to : duplicate(k, fd, to, 0);
+  },
+  dup3: duplicate,
+  pipe: (k, into) => openPipe(k, into, 0),
+  pipe2: openPipe,
+  eventfd2(k, count, flags) {
+    // 1 is EFD_SEMAPHORE.
+    if (flags & ~(closeOnExec | nonBlocking | 1)) fail('Invalid argument');
+    return k.add(makeCounter(count >>> 0, flags & nonBlocking, (flags & 1) !== 0), (flags & closeOnExec) !== 0);
+  },
+  fcntl,
+  ioctl,
+  flock(k, fd, how) {
+    // LOCK_SH, LOCK_EX or LOCK_UN, with or without LOCK_NB.
+    const type = { 1: 'shared', 2: 'exclusive', 8: 'none' }[how & ~4] ?? fail('Invalid argument');
+    const owner = lockedFile(k, k.fileAt(fd));
+    const lock = {
+      kind: 'flock',
+      inode: owner.inode,
+      owner,
+      isExclusive: type === 'exclusive',
+      start: 0,
+      end: 1,
+    } as const;
+    return type === 'none' ? unlock(k.state.files, lock) : takeLock(k.tree, k.thread, lock, (how & 4) === 0);
+  },
+};
+
+/** Gives two new files descriptors, and writes those to an address. */
+export function addPair(k: LinuxKernel, into: number, files: readonly OpenFile[], flags: number): void {
+  k.memory.read(into, 8);
+  if (k.state.descriptors.open.size + files.length > descriptorsMax) fail('Too many open files');
+  const descriptors = files.map((file) => k.add(file, (flags & closeOnExec) !== 0));
+  k.setInts(into, descriptors);
+}
+
+function openPipe(k: LinuxKernel, into: number, flags: number): void {
+  if (flags & openFlags.direct) refuse(k.host, 'a pipe of packets', 'Invalid argument');
+  if (flags & ~(closeOnExec | nonBlocking)) fail('Invalid argument');
+  addPair(k, into, makePipe(++k.state.files.inodeCount, flags & nonBlocking), flags);
+}
+
+function duplicate(k: LinuxKernel, fd: number, to: number, flags: number): number {
+  const { descriptors } = k.state;
+  if (fd === to || flags & ~closeOnExec) fail('Invalid argument');
+  if (to >>> 0 >= descriptorsMax) fail('Bad file descriptor');
+  const file = k.fileAt(fd);
+  if (descriptors.open.has(to)) k.close(to);
+  return addDescriptor(descriptors, file, flags !== 0, to);
+}
+
+const fcntlCommands: Readonly<Record<number, string>> = {
+  ...['DUPFD', 'GETFD', 'SETFD', 'GETFL', 'SETFL', 'GETLK', 'SETLK', 'SETLKW'],
+  36: 'OFD_GETLK',
+  37: 'OFD_SETLK',
+  38: 'OFD_SETLKW',
+  1030: 'DUPFD_CLOEXEC',
+  1032: 'GETPIPE_SZ',
+};
+
+function fcntl(k: LinuxKernel, fd: number, number: number, value: number): CallOutcome {
+  const { descriptors } = k.state;
+  const file = k.fileAt(fd);
+  const command = fcntlCommands[number] ?? refuse(k.host, `the command ${number} of fcntl`, 'Invalid argument');
+  switch (command) {
+    case 'DUPFD':
+    case 'DUPFD_CLOEXEC':
+      if (value >>> 0 >= descriptorsMax) fail('Invalid argument');
+      return addDescriptor(descriptors, file, command !== 'DUPFD', value);
+    case 'GETFD':
+      return Number(descriptorAt(descriptors, fd).closesOnExec);
+    case 'SETFD':
+      descriptorAt(descriptors, fd).closesOnExec = (value & 1) !== 0;
+      return 0;
+    case 'GETFL':
+      return file.flags;
+    case 'SETFL':
+      if (value & openFlags.signalsInput) refuse(k.host, 'O_ASYNC', 'Invalid argument');
+      file.flags = (file.flags & ~statusFlags) | (value & statusFlags);
+      return 0;
+    case 'GETPIPE_SZ':
+      return file.kind === 'pipe' ? pipeBytesMax : fail('Bad file descriptor');
+    default:
+      return lockRange(k, lockedFile(k, file), command, value) ?? 0;
+  }
+}
+
+function lockedFile({ host }: LinuxKernel, file: OpenFile): DiskFile {
+  return file.kind === 'disk' ? file : refuse(host, 'a lock on anything but a file', 'Invalid argument');
+}
+
+/** The types of `struct flock`. */
+const lockTypes = ['read', 'write', 'none'] as const;
+
+function lockRange(k: LinuxKernel, file: DiskFile, command: string, at: number): CallOutcome | undefined {
+  const { inode, position, flags } = file;
+  const { files } = k.state;
+  const head = k.memory.read(at, 4);
+  const type = lockTypes[head.readInt16LE()];
+  const base = [0, position, inode.content.size][head.readInt16LE(2)] ?? fail('Invalid argument');
+  const [offset = 0, length = 0] = k.numbers(at + 8, 2);
+  const start = base + offset + Math.min(length, 0);
+  const end = length === 0 ? Number.MAX_SAFE_INTEGER : base + offset + Math.max(length, 0);
+  if (start < 0 || type === undefined) fail('Invalid argument');
+  const owner = command.startsWith('OFD') ? file : undefined;
+  const lock = { kind: 'fcntl', inode, owner, isExclusive: type === 'write', start, end } as const;
+  if (command.endsWith('GETLK')) {
+    if (k.tree.mountOf(inode.path).volume) k.host.notSimulated('F_GETLK for the locks of other containers');
+    const other = findConflict(files, lock);
+    const answer = Buffer.alloc(other === undefined ? 2 : 28);
+    answer.writeInt16LE(other === undefined ? lockTypes.indexOf('none') : Number(other.isExclusive));
+    if (other !== undefined) {
+      writeNumber(answer, 8, other.start);
+      writeNumber(answer, 16, other.end === Number.MAX_SAFE_INTEGER ? 0 : other.end - other.start);
+      answer.writeInt32LE(other.owner ? -1 : 1, 24);
+    }
+    k.setBytes(at, answer);
+  } else if (type === 'none') unlock(files, lock);
+  else if ((flags & openFlags.access) === (lock.isExclusive ? readOnly : writeOnly)) fail('Bad file descriptor');
+  else return takeLock(k.tree, k.thread, lock, command.endsWith('W'));
+  return undefined;
+}
+
+const ioctlRequests: ReadonlyMap<number, string> = new Map([
+  // Programs look for a terminal with the first two.
+  [0x5401, 'TCGETS'],
+  [0x5413, 'TIOCGWINSZ'],
+  [0x541b, 'FIONREAD'],
+  [0x5421, 'FIONBIO'],
+  [0x5450, 'FIONCLEX'],
+  [0x5451, 'FIOCLEX'],
+]);
+
+function ioctl(k: LinuxKernel, fd: number, number: number, at: number): void {
+  const file = k.fileAt(fd);
+  const error = 'Inappropriate ioctl for device';
+  const request = ioctlRequests.get(number) ?? refuse(k.host, `the ioctl 0x${number.toString(16)}`, error);
+  if (request === 'FIONREAD') k.setInts(at, [unreadBytesOf(file) ?? fail(error)]);
+  else if (request === 'FIONBIO') file.flags = (file.flags & ~nonBlocking) | (k.int(at) === 0 ? 0 : nonBlocking);
+  else if (request.endsWith('CLEX')) descriptorAt(k.state.descriptors, fd).closesOnExec = request === 'FIOCLEX';
+  else fail(error);
+}
+
+/** Of datagrams, only the first counts. */
+function unreadBytesOf(file: OpenFile): number | undefined {
+  switch (file.kind) {
+    case 'disk':
+      return file.inode.status.type === 'file' ? file.inode.content.size - file.position : undefined;
+    case 'pipe':
+      return unreadInPipe(file);
+    case 'tcp':
+      return file.stage === 'listening' ? fail('Invalid argument') : sizeOfQueue(file.received);
+    case 'udp':
+      return bytesOf(file.received[0]?.content ?? '').length;
+    case 'unix': {
+      if (file.queue !== undefined) fail('Invalid argument');
+      const counted = file.type === 'datagram' ? file.received.slice(0, 1) : file.received;
+      return sizeOfQueue(counted.map(({ bytes }) => bytes));
+    }
+    default:
+      return undefined;
+  }
+}

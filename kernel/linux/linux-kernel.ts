@@ -1,0 +1,64 @@
+/** The kernel as the calls of Linux see it during one step: with the memory and the architecture of its program. */
+
+import type { CallOutcome } from '../calls/waits.ts';
+import { Kernel } from '../kernel.ts';
+import type { Abi } from './abi.ts';
+import type { Memory } from './memory.ts';
+
+/** A system call. Without a result, it returns 0. @throws CallFailure */
+// biome-ignore lint/suspicious/noConfusingVoidType: most calls return the result of a function that has none
+export type LinuxCall = (kernel: LinuxKernel, ...args: number[]) => CallOutcome | void;
+export type CallTable = Readonly<Record<string, LinuxCall>>;
+
+/** A hint that changes nothing that a program can rely on. */
+export const hint: LinuxCall = () => 0;
+
+const wordValues = 2 ** 32;
+
+/** A runtime extends it. */
+export abstract class LinuxKernel extends Kernel {
+  abstract readonly memory: Memory;
+  abstract readonly abi: Abi;
+
+  /** Sends the process a signal. */
+  abstract raise(signal: number): void;
+  /** Ends the process. */
+  abstract exit(code: number): never;
+
+  /** Reads and writes numbers of 64 bits. */
+  numbers(at: number, count: number): number[] {
+    const bytes = this.memory.read(at, 8 * count);
+    const numbers = [];
+    for (let i = 0; i < bytes.length; i += 8)
+      numbers.push(bytes.readUInt32LE(i) + bytes.readInt32LE(i + 4) * wordValues);
+    return numbers;
+  }
+  setNumbers(at: number, numbers: readonly number[]): void {
+    this.memory.fill(at, 8 * numbers.length, (into) => {
+      for (const [i, number] of numbers.entries()) writeNumber(into, 8 * i, number);
+      return into.length;
+    });
+  }
+
+  /** Reads and writes numbers of 32 bits. */
+  int(at: number): number {
+    return this.memory.read(at, 4).readInt32LE();
+  }
+  setInts(at: number, numbers: readonly number[]): void {
+    this.setBytes(at, new Uint8Array(Int32Array.from(numbers).buffer));
+  }
+
+  /** Writes bytes, and returns how many. */
+  setBytes(at: number, bytes: Uint8Array): number {
+    return this.memory.fill(at, bytes.length, (into) => {
+      into.set(bytes);
+      return bytes.length;
+    });
+  }
+}
+
+/** Writes a whole number with 64 bits. */
+export function writeNumber(into: Buffer, at: number, number: number): void {
+  into.writeUInt32LE(number >>> 0, at);
+  into.writeInt32LE(Math.floor(number / wordValues), at + 4);
+}

@@ -1,0 +1,104 @@
+/** What the host brings to the sockets of a process: connections, data, room to write, ends and errors. */
+
+import type { CallError } from '../calls/errors.ts';
+import { announce, anyEvent, pollEvents } from '../calls/readiness.ts';
+import type { Link, LinkError } from './network-host.ts';
+import { passOptions } from './options.ts';
+import { holdPort, isAny, sourceIpFor } from './ports.ts';
+import type { Network, TcpSocket } from './sockets.ts';
+import { finishConnection, makeTcpSocket, resetLink } from './tcp.ts';
+import { receiveDatagram, refuseDatagram } from './udp.ts';
+import { forgetLink, noteDatagram } from './udp-peers.ts';
+
+const errors: Readonly<Record<LinkError, CallError>> = {
+  refused: 'Connection refused',
+  unreachable: 'No route to host',
+  'unknown-name': 'No route to host',
+  timeout: 'Connection timed out',
+  reset: 'Connection reset by peer',
+};
+
+/** Handles a link that has connected, or that a port has accepted. */
+export function handleOpened(network: Network, link: Link): void {
+  if (link.protocol === 'udp') return;
+  const socket = network.state.connections.get(link.id);
+  if (socket === undefined) {
+    const listener = network.state.listeners.get(link.port);
+    if (listener === undefined) resetLink(network, link);
+    else enqueue(network, listener, link);
+    return;
+  }
+  socket.stage = 'connected';
+  socket.wasConnected = true;
+  passOptions(network, socket);
+  announce(network.waits, socket, anyEvent);
+}
+
+function enqueue(network: Network, listener: TcpSocket, link: Link): void {
+  const { host, state, waits } = network;
+  const socket = makeTcpSocket(state, listener.family);
+  const { ip = '' } = listener.local ?? {};
+  Object.assign(socket.options, listener.options);
+  socket.link = link;
+  socket.stage = 'connected';
+  socket.wasConnected = true;
+  socket.told = 'connected';
+  socket.remote = { ip: link.peerIp, port: link.peerPort };
+  holdPort(network, socket, { ip: isAny(ip) ? sourceIpFor(network, link.peerIp) : ip, port: link.port });
+  state.connections.set(link.id, socket);
+  passOptions(network, socket);
+  // Linux queues one connection more than the backlog. The host has the same limit for every port.
+  if (listener.queue.push(socket) > listener.backlog + 1) host.notSimulated('a full backlog of less than 4,096');
+  announce(waits, listener, pollEvents.in);
+}
+
+export function handleData(network: Network, link: Link, text: string): void {
+  if (link.protocol === 'udp') {
+    noteDatagram(network, link);
+    receiveDatagram(network, link.port, { ip: link.peerIp, port: link.peerPort }, text);
+    return;
+  }
+  const socket = network.state.connections.get(link.id);
+  if (socket === undefined) return;
+  if (socket.isReadShut && socket.isWriteShut) {
+    // Nobody will read it, and Linux says so (RFC 1122, 4.2.2.13).
+    resetLink(network, link);
+    handleClosed(network, link, 'reset');
+    return;
+  }
+  socket.received.push(text);
+  announce(network.waits, socket, pollEvents.in);
+}
+
+/** Handles that the send buffer of a connection has room again. */
+export function handleWritable({ state, waits }: Network, link: Link): void {
+  const socket = state.connections.get(link.id);
+  if (socket === undefined) return;
+  socket.isFull = false;
+  announce(waits, socket, pollEvents.out);
+}
+
+/** Handles the end of the peer's data, or an error, after which the link is gone. */
+export function handleClosed(network: Network, link: Link, error: LinkError | undefined): void {
+  if (link.protocol === 'udp') {
+    forgetLink(network, link);
+    if (error === 'refused' || error === 'reset')
+      refuseDatagram(network, link.port, { ip: link.peerIp, port: link.peerPort });
+    return;
+  }
+  const socket = network.state.connections.get(link.id);
+  if (socket === undefined) return;
+  if (error === undefined) {
+    socket.hasPeerEnded = true;
+    socket.isReadShut = true;
+    if (socket.isWriteShut) finishConnection(network, socket);
+  } else {
+    // A reset after the peer's end only says that it no longer reads.
+    if (socket.stage !== 'closed')
+      socket.error = error === 'reset' && socket.hasPeerEnded ? 'Broken pipe' : errors[error];
+    network.state.connections.delete(link.id);
+    socket.link = undefined;
+    finishConnection(network, socket);
+  }
+  announce(network.waits, socket, anyEvent);
+}

@@ -1,0 +1,46 @@
+/** What the sockets of a process need from its container, which carries their packets through the pod's network. */
+
+import type { SocketAddress } from '../../protocol/messages/network.ts';
+import type { OmissionHost } from '../calls/errors.ts';
+import type { StreamOptions } from './stream-state.ts';
+
+/** A TCP connection, or the datagrams between two UDP ports, as the container knows it. It is plain data. */
+export interface Link {
+  /** Unique in the container. */
+  readonly id: string;
+  readonly protocol: 'tcp' | 'udp';
+  /** The local port. */
+  readonly port: number;
+  readonly peerIp: string;
+  readonly peerPort: number;
+}
+
+/** Why a link could not be opened, or has broken. */
+export type LinkError = 'unknown-name' | 'refused' | 'unreachable' | 'timeout' | 'reset';
+
+/**
+ * Data travels as the text of `protocol/byte-text.ts`. No method calls back: what follows from it arrives later, through
+ * the functions of `arrivals.ts`.
+ */
+export interface NetworkHost extends OmissionHost {
+  /** The address of the pod. */
+  readonly ip: string;
+  monotonic(): number;
+  random(): number;
+  /** Opens a port at an address, which may be 0.0.0.0. */
+  openPort(protocol: Link['protocol'], address: SocketAddress): void;
+  closePort(protocol: Link['protocol'], port: number): void;
+  /** Opens a link. Without a local port, the host picks one. */
+  connect(protocol: Link['protocol'], peer: SocketAddress, localPort: number | undefined): Link;
+  /** Takes room in the send buffer of a connection for a `write`, and returns how much. After 0, it reports when there is some. */
+  reserve(link: Link, bytes: number): number;
+  write(link: Link, text: string, bytes: number): void;
+  /** Says that the program has accepted a connection, and has read so many more bytes from it. */
+  consume(link: Link, bytes: number): void;
+  setOption(link: Link, name: keyof StreamOptions, value: number): void;
+  sendDatagram(link: Link, text: string): void;
+  /** Sends the end of all data. */
+  end(link: Link): void;
+  /** Resets a connection that has unread data or a linger of 0, and ends any other. */
+  close(link: Link): void;
+}

@@ -1,0 +1,149 @@
+/** A container as the `Host` of the kernel, during one step of its process. */
+
+import { kernelRelease, usualMachine } from '../../actors/node/container/app/proc-files.ts';
+import { systemCall } from '../../actors/node/container/system-call.ts';
+import type { WakeTimer } from '../../kernel/calls/waits.ts';
+import type { Host } from '../../kernel/host.ts';
+import type { Link } from '../../kernel/sockets/network-host.ts';
+import type { Network } from '../../kernel/sockets/sockets.ts';
+import type { FileChange } from '../../protocol/files/changes.ts';
+import type { NamedLock } from '../../protocol/files/locks.ts';
+import type { LocksSet } from '../../protocol/messages/container.ts';
+import type { SocketAddress } from '../../protocol/messages/network.ts';
+import { noteSent } from './network/start-up.ts';
+import { ageOf, type KernelProcess } from './process-state.ts';
+
+/** What one step may send, where each packet counts as 1,000 bytes more. A program that sends more never blocks. */
+const sentBytesMax = 256 * 1024 * 1024;
+
+/** Returns the sockets of a process, for what arrives between its steps. */
+export function networkOf(process: KernelProcess): Network {
+  const { network, waits } = process.state;
+  return { host: new ContainerHost(process), state: network, waits };
+}
+
+export class ContainerHost implements Host {
+  readonly #process: KernelProcess;
+  #sentBytes = 0;
+
+  constructor(process: KernelProcess) {
+    this.#process = process;
+  }
+
+  get config() {
+    return this.#process.input.config;
+  }
+  get podKey() {
+    return this.#process.input.pause;
+  }
+  get hostname() {
+    return this.#process.hostname;
+  }
+  get ip() {
+    return this.#process.ip;
+  }
+  get user() {
+    return this.#process.user;
+  }
+  get executable() {
+    return this.#process.argv0.replace(/^\/?/, '/');
+  }
+  get kernelRelease() {
+    return kernelRelease;
+  }
+  get memoryBytes() {
+    return (this.#process.input.machine ?? usualMachine).memoryBytes;
+  }
+  usedMemoryBytes() {
+    return this.#process.usedMemoryBytes();
+  }
+  random() {
+    return this.#process.random();
+  }
+  notSimulated(what: string, isMinor?: boolean) {
+    this.#process.notSimulated(what, isMinor);
+  }
+
+  now() {
+    return this.#process.now();
+  }
+  monotonic() {
+    return this.#process.monotonic();
+  }
+  ageMs() {
+    return ageOf(this.#process);
+  }
+  wakeAt(atMs: number, thread: number) {
+    return this.#process.setTimerAt(atMs, { thread });
+  }
+  clearTimer(timer: WakeTimer) {
+    this.#process.clearTimer(timer);
+  }
+
+  fileSystem() {
+    return this.#process.fileSystem(true);
+  }
+  sendChanges(changes: readonly FileChange[], syncing: readonly number[]) {
+    const notes = [{ synced: syncing }, { synced: syncing, hasFailed: true }] as const;
+    this.#process.sendChanges(changes, syncing.length > 0 ? notes : undefined);
+  }
+  refreshVolumes() {
+    if (this.#process.mayFetchVolumes()) this.#process.fetchVolumes(undefined);
+  }
+  fetchVolumes(thread: number) {
+    this.#process.fetchVolumes({ synced: [thread] });
+  }
+  countFileCall(call: string, path: string) {
+    return this.#process.countFileCall(call, path);
+  }
+  setLocks(held: readonly NamedLock[], wanted?: { readonly lock: NamedLock; readonly thread: number }) {
+    const { input, actor } = this.#process;
+    const body = { containerId: input.containerId, held, ...(wanted && { wanted: wanted.lock }) };
+    actor.request<LocksSet>(input.runtime, 'locks.set', body, { ...systemCall, note: { locker: wanted?.thread ?? 0 } });
+  }
+
+  openPort(protocol: Link['protocol'], { ip, port }: SocketAddress) {
+    this.#process.listen(port, protocol === 'tcp' ? 'both' : protocol, ip);
+    if (protocol === 'tcp') this.#process.streams.serve(port);
+  }
+  closePort(protocol: Link['protocol'], port: number) {
+    this.#process.stopListening(port, protocol);
+  }
+  connect(protocol: Link['protocol'], { ip, port }: SocketAddress, localPort: number | undefined) {
+    const call = { protocol, host: ip, port, isStream: protocol === 'tcp', ...(localPort && { localPort }) };
+    const link = this.#process.connect(call, undefined);
+    if (protocol === 'tcp')
+      noteSent(this.#process.state.startUp, { kind: 'connect', id: link.id, head: `${ip} ${port}` }, this.ageMs());
+    return link;
+  }
+  reserve(link: Link, bytes: number) {
+    return this.#process.streams.reserve(link, bytes);
+  }
+  write(link: Link, text: string, bytes: number) {
+    if (this.maySend(bytes)) this.#process.streams.write(link, text, bytes);
+  }
+  consume(link: Link, bytes: number) {
+    this.#process.streams.consume(link, bytes);
+  }
+  setOption(link: Link, name: string, value: number) {
+    this.#process.streams.setOption(link, name, value);
+  }
+  sendDatagram(link: Link, text: string) {
+    if (this.maySend(text.length)) this.#process.send(link, text);
+  }
+  end(link: Link) {
+    this.#process.end(link);
+  }
+  close(link: Link) {
+    noteSent(this.#process.state.startUp, { kind: 'close', id: link.id }, this.ageMs());
+    this.#process.close(link);
+  }
+
+  /** Counts a packet, and returns whether the step may still send it. */
+  maySend(bytes: number): boolean {
+    const wasWithin = this.#sentBytes <= sentBytesMax;
+    this.#sentBytes += 1000 + bytes;
+    if (wasWithin && this.#sentBytes > sentBytesMax) this.notSimulated('sending more than 256 MiB at one moment');
+    return this.#sentBytes <= sentBytesMax;
+  }
+}

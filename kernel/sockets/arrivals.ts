@@ -97,7 +97,6 @@ export function handleClosed(network: Network, link: Link, error: LinkError | un
     if (socket.stage !== 'closed')
       socket.error = error === 'reset' && socket.hasPeerEnded ? 'Broken pipe' : errors[error];
     network.state.connections.delete(link.id);
-    socket.link = undefined;
     finishConnection(network, socket);
   }
   announce(network.waits, socket, anyEvent);

@@ -103,7 +103,7 @@ export class ContainerHost implements Host {
   }
 
   openPort(protocol: Link['protocol'], { ip, port }: SocketAddress) {
-    this.#process.listen(port, protocol === 'tcp' ? 'both' : protocol, ip);
+    this.#process.listen(port, protocol, ip);
     if (protocol === 'tcp') this.#process.streams.serve(port);
   }
   closePort(protocol: Link['protocol'], port: number) {

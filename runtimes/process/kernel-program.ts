@@ -9,9 +9,10 @@ import { handleClosed, handleData, handleOpened, handleWritable } from '../../ke
 import type { WithNote } from '../../protocol/message.ts';
 import type { LocksChecked } from '../../protocol/messages/container.ts';
 import { apiHandlers, isApiNote } from '../api/api-client.ts';
+import { relayRequest } from '../clients/client-layers.ts';
 import { ContainerHost, networkOf } from './container-host.ts';
 import type { Frame } from './network/frames.ts';
-import { apiClientOf, lookupFrame, requestFrame } from './network/network.ts';
+import { apiClientOf, lookupFrame } from './network/network.ts';
 import type { KernelNote, KernelProcess, UnchangedState } from './process-state.ts';
 import { handleTimer, type Runtime, step } from './steps.ts';
 
@@ -53,15 +54,13 @@ export function kernelProgram<State extends UnchangedState>(
       expire(process.state.waits, note.thread);
       step(runtime, process);
     },
-    onRequest(process, request) {
-      process.hold(request);
-      step(runtime, process, requestFrame(process, request));
-    },
+    onRequest: relayRequest,
     onResponse: (process, result, note) => step(runtime, process, lookupFrame(note?.stream ?? 0, result)),
     onConnection(process, socket, note) {
       if (isApiNote(note)) return api.onConnection?.(process, socket, note);
       if (socket.protocol === 'udp') return;
       const kind = process.state.network.connections.has(socket.id) ? 'open' : 'accept';
+      if (kind === 'accept' && process.isFromKubelet(socket)) process.state.startUp.probes.add(socket.id);
       handleOpened(networkOf(process), socket);
       stepFor(process, socket, kind);
     },

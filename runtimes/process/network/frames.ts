@@ -1,7 +1,5 @@
 /** What a program and its container send each other without a system call. Node.js also has frames for its sockets. */
 
-import type { TlsExpectation } from '../../../protocol/messages/egress.ts';
-
 export interface Frame {
   readonly kind:
     | 'request'
@@ -30,20 +28,6 @@ export interface Frame {
   readonly body?: string | Uint8Array;
   /** The size of the program's data, whose body is text. */
   readonly bytes?: number;
-}
-
-/** The head of a request that a simulated client sends, as JSON. */
-export interface RequestHead extends Partial<TlsExpectation> {
-  readonly method: string;
-  readonly path: string;
-  readonly host: string;
-  readonly headers: Readonly<Record<string, string>>;
-  /** The client's IP, and the address at which the request arrives. */
-  readonly client: string;
-  readonly local: string;
-  /** Empty if the client does not say whether it uses TLS. */
-  readonly scheme: 'http' | 'https' | '';
-  readonly isGrpc: boolean;
 }
 
 export function formatHead(first: string, headers: Readonly<Record<string, string | readonly string[]>>): string {

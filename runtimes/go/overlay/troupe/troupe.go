@@ -77,8 +77,6 @@ func readFrames() {
 			for _, watcher := range syscall.TroupeFileWatchers {
 				watcher(head)
 			}
-		case frameRequest:
-			go serve(id, head, body)
 		default:
 			if s := streams[id]; s != nil {
 				s.receive(kind, head, body)

@@ -2,7 +2,7 @@
 
 import type { CallError } from '../calls/errors.ts';
 import { announce, anyEvent, pollEvents } from '../calls/readiness.ts';
-import type { Link, LinkError } from './network-host.ts';
+import type { LinkError, SocketLink } from './network-host.ts';
 import { passOptions } from './options.ts';
 import { holdPort, isAny, sourceIpFor } from './ports.ts';
 import type { Network, TcpSocket } from './sockets.ts';
@@ -19,7 +19,7 @@ const errors: Readonly<Record<LinkError, CallError>> = {
 };
 
 /** Handles a link that has connected, or that a port has accepted. */
-export function handleOpened(network: Network, link: Link): void {
+export function handleOpened(network: Network, link: SocketLink): void {
   if (link.protocol === 'udp') return;
   const socket = network.state.connections.get(link.id);
   if (socket === undefined) {
@@ -34,7 +34,7 @@ export function handleOpened(network: Network, link: Link): void {
   announce(network.waits, socket, anyEvent);
 }
 
-function enqueue(network: Network, listener: TcpSocket, link: Link): void {
+function enqueue(network: Network, listener: TcpSocket, link: SocketLink): void {
   const { host, state, waits } = network;
   const socket = makeTcpSocket(state, listener.family);
   const { ip = '' } = listener.local ?? {};
@@ -52,7 +52,7 @@ function enqueue(network: Network, listener: TcpSocket, link: Link): void {
   announce(waits, listener, pollEvents.in);
 }
 
-export function handleData(network: Network, link: Link, text: string): void {
+export function handleData(network: Network, link: SocketLink, text: string): void {
   if (link.protocol === 'udp') {
     noteDatagram(network, link);
     receiveDatagram(network, link.port, { ip: link.peerIp, port: link.peerPort }, text);
@@ -71,7 +71,7 @@ export function handleData(network: Network, link: Link, text: string): void {
 }
 
 /** Handles that the send buffer of a connection has room again. */
-export function handleWritable({ state, waits }: Network, link: Link): void {
+export function handleWritable({ state, waits }: Network, link: SocketLink): void {
   const socket = state.connections.get(link.id);
   if (socket === undefined) return;
   socket.isFull = false;
@@ -79,7 +79,7 @@ export function handleWritable({ state, waits }: Network, link: Link): void {
 }
 
 /** Handles the end of the peer's data, or an error, after which the link is gone. */
-export function handleClosed(network: Network, link: Link, error: LinkError | undefined): void {
+export function handleClosed(network: Network, link: SocketLink, error: LinkError | undefined): void {
   if (link.protocol === 'udp') {
     forgetLink(network, link);
     if (error === 'refused' || error === 'reset')

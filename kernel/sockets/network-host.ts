@@ -5,7 +5,7 @@ import type { OmissionHost } from '../calls/errors.ts';
 import type { StreamOptions } from './stream-state.ts';
 
 /** A TCP connection, or the datagrams between two UDP ports, as the container knows it. It is plain data. */
-export interface Link {
+export interface SocketLink {
   /** Unique in the container. */
   readonly id: string;
   readonly protocol: 'tcp' | 'udp';
@@ -28,19 +28,19 @@ export interface NetworkHost extends OmissionHost {
   monotonic(): number;
   random(): number;
   /** Opens a port at an address, which may be 0.0.0.0. */
-  openPort(protocol: Link['protocol'], address: SocketAddress): void;
-  closePort(protocol: Link['protocol'], port: number): void;
+  openPort(protocol: SocketLink['protocol'], address: SocketAddress): void;
+  closePort(protocol: SocketLink['protocol'], port: number): void;
   /** Opens a link. Without a local port, the host picks one. */
-  connect(protocol: Link['protocol'], peer: SocketAddress, localPort: number | undefined): Link;
+  connect(protocol: SocketLink['protocol'], peer: SocketAddress, localPort: number | undefined): SocketLink;
   /** Takes room in the send buffer of a connection for a `write`, and returns how much. After 0, it reports when there is some. */
-  reserve(link: Link, bytes: number): number;
-  write(link: Link, text: string, bytes: number): void;
+  reserve(link: SocketLink, bytes: number): number;
+  write(link: SocketLink, text: string, bytes: number): void;
   /** Says that the program has accepted a connection, and has read so many more bytes from it. */
-  consume(link: Link, bytes: number): void;
-  setOption(link: Link, name: keyof StreamOptions, value: number): void;
-  sendDatagram(link: Link, text: string): void;
+  consume(link: SocketLink, bytes: number): void;
+  setOption(link: SocketLink, name: keyof StreamOptions, value: number): void;
+  sendDatagram(link: SocketLink, text: string): void;
   /** Sends the end of all data. */
-  end(link: Link): void;
+  end(link: SocketLink): void;
   /** Resets a connection that has unread data or a linger of 0, and ends any other. */
-  close(link: Link): void;
+  close(link: SocketLink): void;
 }

@@ -6,7 +6,7 @@ import { type Description, newDescription } from '../calls/readiness.ts';
 import type { WaitState } from '../calls/waits.ts';
 import { readWrite } from '../files/open-flags.ts';
 import type { ByteQueue } from './byte-queue.ts';
-import type { Link, NetworkHost } from './network-host.ts';
+import type { NetworkHost, SocketLink } from './network-host.ts';
 import type { StreamOptions } from './stream-state.ts';
 
 /** The options that a program has set, in the units of setsockopt(2) unless their names say otherwise. */
@@ -49,7 +49,7 @@ export interface TcpSocket extends InternetSocket {
   stage: 'closed' | 'listening' | 'connecting' | 'connected';
   /** What `connect` has told the program so far. */
   told: 'nothing' | 'in progress' | 'connected';
-  link: Link | undefined;
+  link: SocketLink | undefined;
   readonly received: ByteQueue;
   /** Whether its handshake has succeeded, and whether the peer has sent the end of its data since. */
   wasConnected: boolean;
@@ -101,8 +101,8 @@ export interface Received {
 
 /** The links between a UDP port and one peer: the one that the peer has opened, and the program's own. */
 export interface UdpPeer {
-  incoming?: Link | undefined;
-  outgoing?: Link | undefined;
+  incoming?: SocketLink | undefined;
+  outgoing?: SocketLink | undefined;
   /** When the last datagram came on `incoming`, on the monotonic clock. */
   heardMs: number;
 }

@@ -8,7 +8,7 @@ import type { SocketAddress } from '../../protocol/messages/network.ts';
 import { check, fail } from '../calls/errors.ts';
 import { announce, anyEvent, pollEvents } from '../calls/readiness.ts';
 import { takeBytes } from './byte-queue.ts';
-import type { Link } from './network-host.ts';
+import type { SocketLink } from './network-host.ts';
 import { bindPort, checkPort, isAny, openPort, releasePort, routeTo, sourceIpFor, unboundAddress } from './ports.ts';
 import { type Network, type NetworkState, newInternetSocket, type TcpSocket, takeError } from './sockets.ts';
 
@@ -117,7 +117,7 @@ export function writeTcp(network: Network, socket: TcpSocket, bytes: Uint8Array)
     const room = reserveTcp(network, socket, bytes.length - count);
     if (room === 0) return count || undefined;
     const part = room === bytes.length ? bytes : bytes.subarray(count, count + room);
-    network.host.write(socket.link as Link, decodeBytes(part), room);
+    network.host.write(socket.link as SocketLink, decodeBytes(part), room);
     count += room;
   }
   return count;
@@ -138,7 +138,7 @@ export function shutDownTcp(network: Network, socket: TcpSocket, endsReads: bool
     disconnect(network, socket);
     if (stage === 'connecting') socket.error = 'Connection reset by peer';
   } else {
-    if (stage === 'connected' && endsWrites && !socket.isWriteShut) network.host.end(link as Link);
+    if (stage === 'connected' && endsWrites && !socket.isWriteShut) network.host.end(link as SocketLink);
     socket.isReadShut ||= endsReads;
     socket.isWriteShut ||= endsWrites;
     if (socket.isWriteShut && socket.hasPeerEnded) finishConnection(network, socket);
@@ -161,7 +161,7 @@ export function closeTcp(network: Network, socket: TcpSocket): void {
 }
 
 /** Closes a connection that no program will get, so that its client hears of it at once. */
-export function resetLink({ host }: Network, link: Link): void {
+export function resetLink({ host }: Network, link: SocketLink): void {
   host.setOption(link, 'linger', 0);
   host.close(link);
 }

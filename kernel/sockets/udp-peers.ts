@@ -1,7 +1,7 @@
 /** Between a UDP port, which has any number of peers, and the links of its host, which have one each. */
 
 import type { SocketAddress } from '../../protocol/messages/network.ts';
-import type { Link } from './network-host.ts';
+import type { SocketLink } from './network-host.ts';
 import { firstFreePort } from './ports.ts';
 import type { Network, UdpPeer } from './sockets.ts';
 
@@ -22,7 +22,7 @@ export function sendToPeer(network: Network, localPort: number, to: SocketAddres
 }
 
 /** Notes the link on which a datagram has arrived. */
-export function noteDatagram(network: Network, link: Link): void {
+export function noteDatagram(network: Network, link: SocketLink): void {
   const peer = peerOf(network, link.port, link.peerIp, link.peerPort);
   if (link.id === peer.outgoing?.id) return;
   peer.incoming = link;
@@ -30,7 +30,7 @@ export function noteDatagram(network: Network, link: Link): void {
 }
 
 /** Forgets a link that has failed. */
-export function forgetLink(network: Network, link: Link): void {
+export function forgetLink(network: Network, link: SocketLink): void {
   const peer = peerOf(network, link.port, link.peerIp, link.peerPort);
   for (const way of ['incoming', 'outgoing'] as const) if (peer[way]?.id === link.id) peer[way] = undefined;
 }

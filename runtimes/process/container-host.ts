@@ -4,7 +4,7 @@ import { kernelRelease, usualMachine } from '../../actors/node/container/app/pro
 import { systemCall } from '../../actors/node/container/system-call.ts';
 import type { WakeTimer } from '../../kernel/calls/waits.ts';
 import type { Host } from '../../kernel/host.ts';
-import type { Link } from '../../kernel/sockets/network-host.ts';
+import type { SocketLink } from '../../kernel/sockets/network-host.ts';
 import type { Network } from '../../kernel/sockets/sockets.ts';
 import type { FileChange } from '../../protocol/files/changes.ts';
 import type { NamedLock } from '../../protocol/files/locks.ts';
@@ -102,39 +102,39 @@ export class ContainerHost implements Host {
     actor.request<LocksSet>(input.runtime, 'locks.set', body, { ...systemCall, note: { locker: wanted?.thread ?? 0 } });
   }
 
-  openPort(protocol: Link['protocol'], { ip, port }: SocketAddress) {
+  openPort(protocol: SocketLink['protocol'], { ip, port }: SocketAddress) {
     this.#process.listen(port, protocol, ip);
     if (protocol === 'tcp') this.#process.streams.serve(port);
   }
-  closePort(protocol: Link['protocol'], port: number) {
+  closePort(protocol: SocketLink['protocol'], port: number) {
     this.#process.stopListening(port, protocol);
   }
-  connect(protocol: Link['protocol'], { ip, port }: SocketAddress, localPort: number | undefined) {
+  connect(protocol: SocketLink['protocol'], { ip, port }: SocketAddress, localPort: number | undefined) {
     const call = { protocol, host: ip, port, isStream: protocol === 'tcp', ...(localPort && { localPort }) };
     const link = this.#process.connect(call, undefined);
     if (protocol === 'tcp')
       noteSent(this.#process.state.startUp, { kind: 'connect', id: link.id, head: `${ip} ${port}` }, this.ageMs());
     return link;
   }
-  reserve(link: Link, bytes: number) {
+  reserve(link: SocketLink, bytes: number) {
     return this.#process.streams.reserve(link, bytes);
   }
-  write(link: Link, text: string, bytes: number) {
+  write(link: SocketLink, text: string, bytes: number) {
     if (this.maySend(bytes)) this.#process.streams.write(link, text, bytes);
   }
-  consume(link: Link, bytes: number) {
+  consume(link: SocketLink, bytes: number) {
     this.#process.streams.consume(link, bytes);
   }
-  setOption(link: Link, name: string, value: number) {
+  setOption(link: SocketLink, name: string, value: number) {
     this.#process.streams.setOption(link, name, value);
   }
-  sendDatagram(link: Link, text: string) {
+  sendDatagram(link: SocketLink, text: string) {
     if (this.maySend(text.length)) this.#process.send(link, text);
   }
-  end(link: Link) {
+  end(link: SocketLink) {
     this.#process.end(link);
   }
-  close(link: Link) {
+  close(link: SocketLink) {
     noteSent(this.#process.state.startUp, { kind: 'close', id: link.id }, this.ageMs());
     this.#process.close(link);
   }

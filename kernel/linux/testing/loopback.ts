@@ -2,7 +2,7 @@
 
 import type { Packet, PacketAck, SocketAddress } from '../../../protocol/messages/network.ts';
 import { handleClosed, handleData, handleOpened, handleWritable } from '../../sockets/arrivals.ts';
-import type { Link, LinkError } from '../../sockets/network-host.ts';
+import type { LinkError, SocketLink } from '../../sockets/network-host.ts';
 import { firstFreePort } from '../../sockets/ports.ts';
 import type { Network } from '../../sockets/sockets.ts';
 import * as flow from '../../sockets/stream-flow.ts';
@@ -10,7 +10,7 @@ import type { ConnectionEnd, Segment, StreamHost } from '../../sockets/stream-ho
 import { makeStream, type TcpStream } from '../../sockets/stream-state.ts';
 
 interface End extends ConnectionEnd {
-  readonly link: Link;
+  readonly link: SocketLink;
   stream: TcpStream;
   peer?: End;
   hasEnded?: boolean;
@@ -30,19 +30,19 @@ export abstract class Loopback implements StreamHost {
   /** Does something a moment later, after all that was put off before. */
   protected abstract later(work: () => void): void;
 
-  openPort(protocol: Link['protocol'], { ip, port }: SocketAddress): void {
+  openPort(protocol: SocketLink['protocol'], { ip, port }: SocketAddress): void {
     this.#ports.set(`${protocol} ${port}`, ip);
   }
 
-  closePort(protocol: Link['protocol'], port: number): void {
+  closePort(protocol: SocketLink['protocol'], port: number): void {
     this.#ports.delete(`${protocol} ${port}`);
   }
 
-  #isOpen({ protocol, peerIp, peerPort }: Link): boolean {
+  #isOpen({ protocol, peerIp, peerPort }: SocketLink): boolean {
     return ['0.0.0.0', peerIp].includes(this.#ports.get(`${protocol} ${peerPort}`) ?? '');
   }
 
-  connect(protocol: Link['protocol'], peer: SocketAddress, localPort: number | undefined): Link {
+  connect(protocol: SocketLink['protocol'], peer: SocketAddress, localPort: number | undefined): SocketLink {
     const id = `${++this.#linkCount}`;
     const link = {
       id,
@@ -63,7 +63,7 @@ export abstract class Loopback implements StreamHost {
     return link;
   }
 
-  #addEnd(link: Link, isServer: boolean): End {
+  #addEnd(link: SocketLink, isServer: boolean): End {
     const end = { link, isServer, packet: {} as Packet, stream: makeStream('stream', true, this.monotonic()) };
     this.#ends.set(link.id, end);
     return end;
@@ -73,40 +73,40 @@ export abstract class Loopback implements StreamHost {
     if (this.#ends.delete(link.id)) handleClosed(this.network, link, error);
   }
 
-  sendDatagram(link: Link, text: string): void {
+  sendDatagram(link: SocketLink, text: string): void {
     this.later(() => {
       if (this.#isOpen(link)) handleData(this.network, reverse(link), text);
       else handleClosed(this.network, link, 'refused');
     });
   }
 
-  reserve({ id }: Link, bytes: number): number {
+  reserve({ id }: SocketLink, bytes: number): number {
     const end = this.#ends.get(id);
     return end === undefined ? 0 : flow.reserveRoom(this, end.stream, bytes);
   }
 
-  write({ id }: Link, text: string, bytes: number): void {
+  write({ id }: SocketLink, text: string, bytes: number): void {
     const end = this.#ends.get(id);
     if (end === undefined || end.hasEnded) return;
     end.hasEnded = bytes === 0;
     flow.enqueue(this, end, end.stream, { text, bytes });
   }
 
-  consume({ id }: Link, bytes: number): void {
+  consume({ id }: SocketLink, bytes: number): void {
     const end = this.#ends.get(id);
     if (end !== undefined && bytes > 0) flow.noteRead(this, end, end.stream, bytes);
   }
 
-  setOption({ id }: Link, name: string, value: number): void {
+  setOption({ id }: SocketLink, name: string, value: number): void {
     const end = this.#ends.get(id);
     if (end !== undefined) flow.setStreamOption(this, end, name, value);
   }
 
-  end(link: Link): void {
+  end(link: SocketLink): void {
     this.write(link, '', 0);
   }
 
-  close(link: Link): void {
+  close(link: SocketLink): void {
     const end = this.#ends.get(link.id);
     if (end === undefined) return;
     const { stream, peer, receivedBytes = 0 } = end;
@@ -147,7 +147,7 @@ export abstract class Loopback implements StreamHost {
 }
 
 /** Returns a link as its other end sees it. */
-function reverse({ id, protocol, port, peerPort }: Link): Link {
+function reverse({ id, protocol, port, peerPort }: SocketLink): SocketLink {
   return {
     id: id.startsWith('<') ? id.slice(1) : `<${id}`,
     protocol,

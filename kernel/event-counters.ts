@@ -10,7 +10,7 @@ const countBytes = 8;
 
 export interface EventCounter extends Description {
   readonly kind: 'counter';
-  /** A number of 64 bits, in decimal digits: the state of a run has no bigints. */
+  /** A number of 64 bits, in decimal digits. */
   count: string;
   /** Whether a read takes only one. */
   readonly isSemaphore: boolean;

@@ -72,6 +72,7 @@ export function connectTcp(network: Network, socket: TcpSocket, address: SocketA
   if (socket.stage === 'closed') {
     const error = takeError(socket) ?? 'Software caused connection abort';
     disconnect(network, socket);
+    announce(network.waits, socket, pollEvents.error);
     fail(error);
   }
   socket.told = 'connected';

@@ -179,8 +179,10 @@ function writeMessage(network: Network, socket: UnixSocket, bytes: Uint8Array, t
     fail('Connection refused');
   }
   checkReceiver(socket, receiver);
-  if (receiver.isReadShut) fail('Broken pipe');
-  return deliver(network, socket, receiver, bytes);
+  if (!receiver.isReadShut) return deliver(network, socket, receiver, bytes);
+  // The datagram had taken room in the send buffer.
+  announce(network.waits, socket, pollEvents.out);
+  return fail('Broken pipe');
 }
 
 function deliver({ waits }: Network, sender: UnixSocket, receiver: UnixSocket, bytes: Uint8Array): number {

@@ -3,9 +3,8 @@
  * `sleep` lets timeouts of one second end, and `repeat` before a call makes it until it fails.
  */
 
-import { getSystemErrorName } from 'node:util';
 import { type Argument, argumentKinds, numberOf } from './call-arguments.ts';
-import { callNumbers } from './x86-64.ts';
+import { callNumbers, errorNames } from './x86-64.ts';
 
 /** Where the memory of a script begins. */
 export const memoryStart = 0x1000_0000;
@@ -65,11 +64,7 @@ export class Script {
       if (line === 'sleep') return line;
       if (result === undefined) return `${line}${arrow}waits`;
       const shown = result < 0 ? [] : (this.#arguments[i] ?? []).map(({ show }) => show?.(peek, result));
-      const words = [
-        delay > 0 && `after ${delay} more:`,
-        result < 0 ? getSystemErrorName(result) : `${result}`,
-        ...shown,
-      ];
+      const words = [delay > 0 && `after ${delay} more:`, errorNames.get(result) ?? `${result}`, ...shown];
       return line + arrow + [...words, hasSigpipe && 'SIGPIPE'].filter(Boolean).join(' ');
     });
   }

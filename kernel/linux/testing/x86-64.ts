@@ -35,6 +35,13 @@ export const constants: ReadonlyMap<string, number> = new Map([
     TCP=6 NODELAY=1 KEEPIDLE=4 KEEPINTVL=5 KEEPCNT=6 USER_TIMEOUT=18 IPV6=41 V6ONLY=26`),
 ]);
 
+const errors = parse(`
+  EPERM=1 ENOENT=2 EIO=5 ENXIO=6 EBADF=9 EAGAIN=11 EACCES=13 EFAULT=14 EEXIST=17 ENODEV=19 ENOTDIR=20 EISDIR=21
+  EINVAL=22 ENOTTY=25 ESPIPE=29 EPIPE=32 EDOM=33 ENOSYS=38 ENOTEMPTY=39 ELOOP=40 ENOTSOCK=88 EDESTADDRREQ=89
+  EMSGSIZE=90 EPROTOTYPE=91 ENOPROTOOPT=92 ENOTSUP=95 EADDRINUSE=98 EADDRNOTAVAIL=99 ECONNABORTED=103 ECONNRESET=104
+  EISCONN=106 ENOTCONN=107 ECONNREFUSED=111 EALREADY=114 EINPROGRESS=115`);
+
+export const errorNames = new Map(errors.entries().map(([name, number]) => [-number, name]));
 const callNames = new Map(callNumbers.entries().map(([name, number]) => [number, name]));
 
 export const x86Abi: Abi = {

@@ -1,4 +1,4 @@
-/** What a program and the kernel send each other, apart from the calls for files. */
+/** What a program and its container send each other without a system call. Node.js also has frames for its sockets. */
 
 export interface Frame {
   readonly kind:
@@ -15,6 +15,7 @@ export interface Frame {
     | 'end'
     | 'close'
     | 'bind'
+    | 'associate'
     | 'unbind'
     | 'datagram'
     | 'lookup'

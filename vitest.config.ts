@@ -41,7 +41,7 @@ export default defineConfig({
   test: {
     // Each worker loads modules once, since no test changes what another one sees. This halves the time.
     isolate: false,
-    setupFiles: ['test/iterators.mjs', 'test/seeded.ts'],
+    setupFiles: ['test/seeded.ts'],
     onStackTrace: showSource,
     // Output must not depend on who runs the tests: CI would turn colours on.
     // The stories that `troupe init` writes in tests begin on the same day as any other.

@@ -85,17 +85,14 @@ function expectPassed({ outcome }: PlayedStory): void {
   expect(outcome.passed).toBe(true);
 }
 
-/** Runs the program with the given Node executable and returns the fingerprint of the run. */
-function fingerprintOf(node: string, ...args: string[]): string | undefined {
-  const { status, stdout, stderr } = spawnSync(node, [main, ...args], { encoding: 'utf8' });
+/** Runs the program, and returns the fingerprint of the run. */
+function fingerprintOf(...args: string[]): string | undefined {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...args], { encoding: 'utf8' });
   expect(status, stdout + stderr).toBe(0);
   return /fingerprint (\w{16})/.exec(stdout)?.[1];
 }
 
 describe('the shipped story', () => {
-  // Another major version of Node, if there is one: a run is the same in all versions.
-  const { OTHER_NODE = process.execPath } = process.env;
-
   test.each(sample(stories))('%s passes, and accepts all that it assumes', (file) => {
     expectPassed(playShipped(file));
     expect(playShipped(file).outcome.assumptions).toEqual([]);
@@ -113,8 +110,8 @@ describe('the shipped story', () => {
     const file = 'control-plane.yaml';
     const trace = join(traces, file);
     const { fingerprint } = playShipped(file).outcome;
-    expect(fingerprintOf(process.execPath, 'run', join(folder, file), '--record', trace, '--quiet')).toBe(fingerprint);
-    expect(fingerprintOf(OTHER_NODE, 'trace', 'rerun', trace)).toBe(fingerprint);
+    expect(fingerprintOf('run', join(folder, file), '--record', trace, '--quiet')).toBe(fingerprint);
+    expect(fingerprintOf('trace', 'rerun', trace)).toBe(fingerprint);
   });
 
   test('guestbook.yaml shows the death of a node, the eviction and the recovery', () => {

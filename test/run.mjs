@@ -1,6 +1,6 @@
 /**
- * Runs tiers of tests: `node test/run.mjs checks unit stories live soak newest-node [ARGUMENTS OF VITEST]`, or some of
- * these. It ends with the line `N passed, N failed`, and with exit code 1 unless all passed.
+ * Runs tiers of tests: `node test/run.mjs checks unit stories live soak [ARGUMENTS OF VITEST]`, or some of these.
+ * It ends with the line `N passed, N failed`, and with exit code 1 unless all passed.
  */
 
 import { spawn, spawnSync } from 'node:child_process';
@@ -8,20 +8,15 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createJiti } from 'jiti';
+import { handOverFigures } from '../bench/shared/hand-over.ts';
+import { parseFileLog } from './file-log.ts';
+import { readChange } from './gate/changed-files.ts';
+import { describeLeftOut, findUnfinished } from './gate/left-out.ts';
+import { keepSeconds, readLongTests } from './gate/long-tests.ts';
+import { planTier } from './gate/plan.ts';
+import { stopVitest } from './gate/process-tree.ts';
+import { draw, sampleSeed } from './sample.ts';
 
-const jiti = createJiti(import.meta.url);
-const { handOverFigures } = await jiti.import('../bench/shared/hand-over.ts');
-const { parseFileLog } = await jiti.import('./file-log.ts');
-const { readChange } = await jiti.import('./gate/changed-files.ts');
-const { describeLeftOut, findUnfinished } = await jiti.import('./gate/left-out.ts');
-const { keepSeconds, readLongTests } = await jiti.import('./gate/long-tests.ts');
-const { planTier } = await jiti.import('./gate/plan.ts');
-const { stopVitest } = await jiti.import('./gate/process-tree.ts');
-const { draw, sampleSeed } = await jiti.import('./sample.ts');
-
-/** In the gate, the newest Node plays one of this many shards of the first tier. */
-const shardsOfNewestNode = 12;
 /** The soak needs half a core, and one minute more than this. */
 const soakMinutes = { sample: 2, whole: 5 };
 /** How long a sample of a long tier takes, unless `.ci/run` has set the deadline. */
@@ -133,7 +128,7 @@ function printSlowest(runs) {
 }
 
 /** Runs vitest, with a plan only until its deadline. Adds its counts, and returns the runs of its files. */
-async function runTests(options, { node = process.execPath, plan } = {}) {
+async function runTests(options, plan) {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-test-'));
   const env = { ...process.env, TROUPE_FILE_LOG: join(folder, 'files.jsonl') };
   writeFileSync(env.TROUPE_FILE_LOG, '');
@@ -143,7 +138,7 @@ async function runTests(options, { node = process.execPath, plan } = {}) {
   }
   const reporters = ['--reporter=default', '--reporter=./test/file-log.ts'];
   const args = [join('node_modules', 'vitest', 'vitest.mjs'), 'run', ...reporters, ...options, ...vitestArguments];
-  const child = spawn(node, args, { stdio: 'inherit', env });
+  const child = spawn(process.execPath, args, { stdio: 'inherit', env });
   let isStopped = false;
   const stop = () => {
     isStopped = true;
@@ -192,17 +187,6 @@ async function runSoak() {
   count(`nothing is lost while hosts, NATS servers, links and clocks fail for ${minutes} minutes`, passed);
 }
 
-/** Runs the first tier on the Node that `OTHER_NODE` names, and the tests of bindings on each of `OTHER_NODES`. */
-async function runOnNewestNode() {
-  if (!process.env.OTHER_NODE) return count('OTHER_NODE has the path of the newest Node', false);
-  const shard = `--shard=${(draw('newest Node') % shardsOfNewestNode) + 1}/${shardsOfNewestNode}`;
-  await runTests(['--project=unit', ...(sampleSeed === undefined ? [] : [shard])], {
-    node: process.env.OTHER_NODE,
-  });
-  for (const node of process.env.OTHER_NODES?.split(':') ?? [])
-    await runTests(['--project=unit', 'test/node/machine', 'test/node/network'], { node });
-}
-
 /** Returns the files of the change, and says which change that is. */
 function findChangedFiles() {
   try {
@@ -233,7 +217,7 @@ async function runPlanned(tier, options) {
     nowMs,
     deadlineMs: Number(process.env.TROUPE_DEADLINE ?? nowMs / 1000 + sampleSeconds) * 1000,
   });
-  const runs = await runTests(options, { plan });
+  const runs = await runTests(options, plan);
   console.log(`\n${describeLeftOut(plan, runs)}`);
   for (const failure of findUnfinished(plan, runs)) count(failure, false);
 }
@@ -255,7 +239,6 @@ const tiers = {
   stories: () => runLongTier('stories'),
   live: () => runLongTier('live', ...withoutAbsent()),
   soak: runSoak,
-  'newest-node': runOnNewestNode,
   // For `check:all`, which builds the last release and names it in TROUPE_UPGRADE_FROM.
   'from-last-release': () => runTests(['--project=live', 'test/rolling-upgrade']),
 };
@@ -266,7 +249,7 @@ for (const word of words) if (Object.hasOwn(tiers, word)) await tiers[word]();
 if (process.env.CI && counts.skipped > 0) count(`nothing is skipped in CI (${counts.skipped} were)`, false);
 
 // The first tier is always played whole.
-if (sampleSeed !== undefined && words.some((word) => ['stories', 'live', 'soak', 'newest-node'].includes(word))) {
+if (sampleSeed !== undefined && words.some((word) => ['stories', 'live', 'soak'].includes(word))) {
   const command = `node test/run.mjs ${words.join(' ')}`;
   const base = process.env.TROUPE_BASE ? `TROUPE_BASE=${process.env.TROUPE_BASE} ` : '';
   console.log(`\nThis was a sample.\nrepeat:   ${base}TROUPE_SAMPLE=${sampleSeed} ${command}\nplay all: ${command}`);

@@ -15,7 +15,6 @@ jobs:
           - stories
           - live
           - soak
-          - newest-node
           - upgrade
           - conformance
           - pull-requests

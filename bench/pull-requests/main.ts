@@ -1,5 +1,5 @@
 /**
- * Judges forty pull requests: `npx jiti bench/pull-requests/main.ts [PATTERN]`. At least nine in ten of those that weaken something
+ * Judges forty pull requests: `node bench/pull-requests/main.ts [PATTERN]`. At least nine in ten of those that weaken something
  * must fail, and no harmless one. The harmless ones are also tried on a shop that has weak points already. With a
  * pattern, only those whose title matches it are judged.
  */

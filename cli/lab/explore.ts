@@ -145,12 +145,9 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
   const progress = new ExplorationProgress(stderrStatus, search, options, options.log);
   let isInterrupted = false;
   await untilSignal(async (interrupted) => {
-    // Not AbortSignal.timeout: when it is joined with another signal, Node 20 may collect it, and it never fires.
     const over = new AbortController();
-    const { signal } = over;
-    const end = () => over.abort();
-    interrupted.addEventListener('abort', end);
-    const timer = Number.isFinite(forMs) ? setTimeout(end, forMs) : undefined;
+    const timeLimit = Number.isFinite(forMs) ? [AbortSignal.timeout(Math.ceil(forMs))] : [];
+    const signal = AbortSignal.any([interrupted, over.signal, ...timeLimit]);
     const onNotice = (text: string) => progress.printNotice(text);
     // Imported only here, so that a search on this machine starts without it.
     const workers =
@@ -164,8 +161,7 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
       await search.run({ jobs, workers, signal, runs, onTrial: (trial, found) => progress.countTrial(trial, found) });
     } finally {
       isInterrupted = interrupted.aborted;
-      clearTimeout(timer);
-      end();
+      over.abort();
       await workers?.end();
       progress.end();
     }

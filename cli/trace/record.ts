@@ -161,15 +161,10 @@ async function recordCluster(
   });
   const until = lastMs === undefined ? 'until Ctrl-C' : `for ${lastMs / 1000} s`;
   print(`troupe trace record  cluster ${cluster}  level ${level}  ${until}`);
-  // Not `AbortSignal.any` with a timeout: Node 20 may collect the timeout, which then never fires.
-  const over = new AbortController();
-  const end = () => over.abort();
-  const timer = lastMs === undefined ? undefined : setTimeout(end, lastMs);
-  signal.addEventListener('abort', end, { once: true });
-  if (signal.aborted) end();
+  const over = lastMs === undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(lastMs))]);
   const began = performance.now();
   const since = new Date().toISOString();
-  const counts = await session.run(over.signal).finally(() => clearTimeout(timer));
+  const counts = await session.run(over);
   for (const line of summaryLines(counts, path, performance.now() - began)) print(line);
   if (!session.isAllRead) print(`NATS may hold more. To fetch it: troupe trace record -o FILE --since ${since}`);
   return counts;

@@ -70,13 +70,10 @@ export async function proxyRequest(
     ...(route.scheme === 'https' && { tls: { serverName: route.ip, isUnchecked: true } }),
   } as const;
   const to = nodeAddress(clusterOf(options.client.address), route.node, 'network');
-  // Not `AbortSignal.any` with a timeout: Node 20 may collect that timeout, which then never fires.
-  const over = new AbortController();
-  const end = () => over.abort();
-  const timer = setTimeout(end, dialTimeoutMs);
-  request.signal?.addEventListener('abort', end, { once: true });
+  const timeout = AbortSignal.timeout(dialTimeoutMs);
+  const over = request.signal === undefined ? timeout : AbortSignal.any([request.signal, timeout]);
   const packet = { to, src: sourceAddress, dst: { ip: route.ip, port: route.port }, payload };
-  const reply = await packets.send(packet, over.signal).finally(() => clearTimeout(timer));
+  const reply = await packets.send(packet, over);
   if (reply?.kind !== 'response') {
     const reason = reply === undefined ? 'i/o timeout' : reasons[reply.reason];
     throw new StatusError(

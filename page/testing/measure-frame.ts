@@ -1,7 +1,7 @@
 /**
  * Prints what one frame of the built page takes of the processor, on the largest cluster that Kubernetes supports:
  *
- *   npx jiti page/testing/measure-frame.ts
+ *   node page/testing/measure-frame.ts
  */
 
 import { execFileSync } from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
  * Makes the moving picture of the manual: the page of a shipped story, around the moment at which a node dies.
  *
- *   npm run build && npx jiti page/testing/record-picture.ts docs/pictures/page.webp
+ *   npm run build && node page/testing/record-picture.ts docs/pictures/page.webp
  *
  * It needs Chromium, which also encodes the pictures. The same sources make the same run.
  */

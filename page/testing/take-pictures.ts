@@ -1,7 +1,7 @@
 /**
  * Makes the still pictures of the docs: the diagram of a pod's life, a graph of Services, and the report of a lab.
  *
- *   npm run build && npx jiti page/testing/take-pictures.ts
+ *   npm run build && node page/testing/take-pictures.ts
  *
  * The name of a picture, such as `report`, makes only that one. It needs Chromium. The same sources make the same runs.
  */

@@ -11,24 +11,19 @@ import { nodeCache } from '../modules/program-cache.ts';
 import { isFile, isOwnFile, recordedPathsOf } from '../modules/recorded-modules.ts';
 import { buildImage, isCode, nodeProgram } from './program.ts';
 
-/** The major releases whose internals Troupe knows. */
-const supportedReleases = [20, 22, 24, 26];
+/** The major release whose internals Troupe knows. */
+const supportedRelease = 26;
 
 /** By image and name. */
 const loaded = new Map<string, Addon>();
-
-function releaseOf(version: string): number {
-  return Number.parseInt(version.slice(1), 10);
-}
 
 /** @throws InputError */
 function checkMachine(file: string): void {
   const refuse = (what: string, fix: string) => new InputError([{ file, what, fix }]);
   if (process.platform === 'win32') throw refuse('Node.js programs do not run on Windows itself', 'run Troupe in WSL');
-  if (supportedReleases.includes(releaseOf(process.version))) return;
-  const releases = new Intl.ListFormat('en', { type: 'disjunction' }).format(supportedReleases.map(String));
+  if (Number.parseInt(process.versions.node, 10) === supportedRelease) return;
   const what = `cannot run on Node.js ${process.version}, whose internals Troupe does not know`;
-  throw refuse(what, `start Troupe with Node.js ${releases}`);
+  throw refuse(what, `start Troupe with Node.js ${supportedRelease}`);
 }
 
 /** With another version of Node.js, a seed may be another run. So a worker must have that of its lab. @throws InputError */

@@ -1,6 +1,6 @@
 /**
  * Installs every chart of a folder with the real `helm install --wait` into a new cluster, and prints a table:
- * `npx jiti test/charts/main.ts FOLDER`. `docs/reference/charts-and-operators.md` describes it.
+ * `node test/charts/main.ts FOLDER`. `docs/reference/charts-and-operators.md` describes it.
  */
 
 import { parseArgs } from 'node:util';
@@ -9,7 +9,7 @@ import { type ChartResult, tryChart } from './installation.ts';
 import { formatRow, tableHead } from './result-table.ts';
 import { UpProcess } from './up-process.ts';
 
-const usage = `Usage: npx jiti test/charts/main.ts [OPTIONS] FOLDER…
+const usage = `Usage: node test/charts/main.ts [OPTIONS] FOLDER…
 
 Installs the charts of a folder into a new cluster, each into a namespace of its own, and uninstalls them.
 A file NAME.values.yaml beside a chart has its values.

@@ -25,7 +25,7 @@ test('each tier and each check is a part, and the daily workflow plays every par
 
 test('the final commit of a release needs the tiers, the upgrade and conformance, within two hours', () => {
   const finals = Object.entries(parts).filter(([, { step }]) => step === 'final');
-  const tiers = ['test', 'stories', 'live', 'soak', 'newest-node'];
+  const tiers = ['test', 'stories', 'live', 'soak'];
   expect(finals.map(([name]) => name)).toEqual([...tiers, 'upgrade', 'conformance']);
   expect(finals.reduce((sum, [, { minutes }]) => sum + minutes, 0)).toBeLessThanOrEqual(120);
 });

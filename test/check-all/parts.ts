@@ -38,7 +38,6 @@ export const parts: Readonly<Record<string, Part>> = {
   stories: final('npm run test:stories', 35),
   live: final('npm run test:live', 47),
   soak: final('npm run test:soak', 6),
-  'newest-node': final('node test/run.mjs newest-node', 3),
   upgrade: final(upgrade, 3),
   conformance: final('npm run check:conformance', 20),
   'pull-requests': comparison('npm run bench pull-requests', 15),

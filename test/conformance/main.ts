@@ -7,7 +7,6 @@ import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { handOverFigures } from '../../bench/shared/hand-over.ts';
 import { builtProgram } from '../built.ts';
-import { jiti } from '../reality/linux/typescript.ts';
 import { readKnownFailures, reasonOf, type SpecResult, surprises } from './verdict.ts';
 import { runSpecs, type Suite } from './worker.ts';
 
@@ -83,7 +82,7 @@ function runIsolated(): number {
   const env = { ...process.env, PATH: `${dirname(buildKubectl())}:${process.env.PATH}` };
   const built = ['--e2e', resolve(values.e2e ?? buildSuite()), '--troupe', join(builtProgram(), 'cli', 'main.js')];
   const namespace = ['--net', ...(process.getuid?.() === 0 ? [] : ['--map-root-user'])];
-  const command = [process.execPath, jiti, import.meta.filename, ...process.argv.slice(2), ...built];
+  const command = [process.execPath, import.meta.filename, ...process.argv.slice(2), ...built];
   const inside = ['sh', '-c', 'ip link set lo up && exec "$@"', 'sh', ...command];
   const { error, status } = spawnSync('unshare', [...namespace, ...inside], { env, stdio: 'inherit' });
   return error ? fail(`no network namespace can be made (${error.message}): run this on Linux`) : (status ?? 1);

@@ -22,7 +22,6 @@ const { values, positionals } = parseArgs({
   },
 });
 
-// The script in package.json also turns off jiti's proxies around modules. Together that saves a third of the time.
 tuneV8();
 
 const counts = { same: 0, differs: 0, 'never fast-forwarded': 0 };

@@ -155,8 +155,8 @@ export const subjects: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Every gate runs these, since any change can break them: a run is the same on another Node, a snapshot is restored whole,
- * and the stored files of each release open.
+ * Every gate runs these, since any change can break them: a recorded run repeats, a snapshot is restored whole, and the
+ * stored files of each release open.
  */
 export const alwaysRun: readonly string[] = [
   'test/experiments.story.test.ts',

@@ -23,8 +23,7 @@ test.skipIf(!hasGo)('the search finds it', { timeout: 900_000 }, async () => {
 });
 
 function start(script: string, env: Record<string, string>) {
-  const args = [join(root, 'node_modules', 'jiti', 'lib', 'jiti-cli.mjs'), join(example, script)];
-  const child = spawn(process.execPath, args, {
+  const child = spawn(process.execPath, [join(example, script)], {
     env: { ...process.env, ...env },
     stdio: ['ignore', 'pipe', 'inherit'],
   });

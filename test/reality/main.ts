@@ -29,7 +29,6 @@ import {
 import { grpcScenarios } from './grpc-scenario.ts';
 import { simulateGrpc } from './grpc-simulated.ts';
 import { measureGrpc } from './linux/grpc.ts';
-import { jiti } from './linux/typescript.ts';
 import { type Measured, measuredFile, readMeasured } from './measured.ts';
 import { type ProxyFigures, proxyScenarios } from './proxy-scenario.ts';
 import { simulateProxy } from './proxy-simulated.ts';
@@ -81,7 +80,7 @@ function measure<Figures = ResponseTimes>(
   file = 'requests.ts',
 ): Figures {
   const program = join(import.meta.dirname, 'linux', file);
-  const words = ['--net', process.execPath, jiti, program, JSON.stringify(scenario)];
+  const words = ['--net', process.execPath, program, JSON.stringify(scenario)];
   const { stdout, status, error } = spawnSync('unshare', words, {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],

@@ -33,7 +33,7 @@ describe.each(['etcd', 'live'])('the part %s', (name) => {
 test.each([
   ['figures', []],
   ['prose', ['test']],
-  ['code', ['test', 'stories', 'live', 'soak', 'newest-node', 'upgrade', 'conformance']],
+  ['code', ['test', 'stories', 'live', 'soak', 'upgrade', 'conformance']],
 ] as const)('a change of %s outdates %j', (kind, names) => {
   const verdicts = Object.keys(parts).map((name) => judgePart(after(name, { file: 'a', kind })));
   expect(verdicts.filter(({ status }) => status !== 'current').map(({ name }) => name)).toEqual(names);

@@ -12,7 +12,6 @@ export async function allDecisions(importFile: ImportDecisions): Promise<Map<str
   const files = readdirSync(join(import.meta.dirname, 'decisions'));
   const names = files.filter((file) => file.endsWith('.ts')).map((file) => file.slice(0, -'.ts'.length));
   const all = new Map<string, readonly Decision[]>();
-  // One after the other: jiti mixes up modules that it loads at the same time.
   for (const name of names) all.set(name, (await importFile(name)).decisions);
   return all;
 }

@@ -136,19 +136,20 @@ export class OtlpSender {
       'content-length': body.length,
       ...(isCompressed && { 'content-encoding': 'gzip' }),
     };
-    const options = { method: 'POST', headers: allHeaders, signal: this.#closing.signal, ...tls };
+    const timeout = AbortSignal.timeout(Math.ceil(timeoutMs));
+    const signal = AbortSignal.any([this.#closing.signal, timeout]);
+    const options = { method: 'POST', headers: allHeaders, signal, ...tls };
     return new Promise((resolve) => {
       let isAnswered = false;
       const request = (url.protocol === 'https:' ? requestHttps : requestHttp)(url, options, (response) => {
         isAnswered = true;
         resolve(readResponse(response));
       });
-      // Not `AbortSignal.any` with a timeout: Node 20 may collect the timeout, which then never fires.
-      const timer = setTimeout(() => request.destroy(new Error(`no response within ${timeoutMs / 1000} s`)), timeoutMs);
-      request.on('close', () => clearTimeout(timer));
       request.on('error', (error: NodeJS.ErrnoException) => {
+        if (isAnswered) return;
+        if (timeout.aborted) resolve({ problem: `no response within ${timeoutMs / 1000} s`, isRetryable: true });
         // Some errors of connections have only a code.
-        if (!isAnswered) resolve({ problem: error.message || String(error.code), isRetryable: true });
+        else resolve({ problem: error.message || String(error.code), isRetryable: true });
       });
       request.end(body);
     });

@@ -7,8 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'vitest';
 
-const jiti = join(import.meta.dirname, '..', '..', '..', 'node_modules', 'jiti', 'lib', 'jiti-cli.mjs');
-
 test('a process group ends with the process that has started it', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-guard-'));
   const script = join(folder, 'start.mts');
@@ -21,7 +19,7 @@ test('a process group ends with the process that has started it', async () => {
      console.log('started');
      setInterval(() => {}, 1_000);`,
   );
-  const starter = spawn(process.execPath, [jiti, script], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const starter = spawn(process.execPath, [script], { stdio: ['ignore', 'pipe', 'inherit'] });
   await once(starter.stdout, 'data');
   starter.kill('SIGKILL');
   // The group has the other copies of this pipe.

@@ -49,17 +49,12 @@ export class WorkerProcess {
  */
 const singleThreadedGc = '--single-threaded-gc';
 
-/** In a checkout the worker is TypeScript, which a new process has to learn to read. */
-function loaderOptions(): string[] {
-  return workerModule.pathname.endsWith('.ts') ? ['--import', import.meta.resolve('jiti/register')] : [];
-}
-
 function start(): ChildProcess {
   return fork(workerModule, {
     // Supports the maps in a story.
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-    execArgv: [...process.execArgv, ...loaderOptions(), ...heapOptions(), singleThreadedGc],
+    execArgv: [...process.execArgv, ...heapOptions(), singleThreadedGc],
   });
 }
 

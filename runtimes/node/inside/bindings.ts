@@ -62,7 +62,7 @@ export function guardBindings(all: Readonly<Record<string, Replace>>, globals: o
   // Modules that are loaded already ask for these later, on their own.
   guardedBinding('signal_wrap');
 
-  // Since Node 22, the module of threads has taken its native class by now.
+  // The module of threads has taken its native class by now.
   override(NativeWorker.prototype, { startThread: refusing(...(refusals.worker as Refusal)) });
 
   const ownPrimordials = Object.create(primordials);

@@ -25,7 +25,7 @@ export function prepareClocks(): void {
 }
 
 /** Replaces the binding `performance`. Computing takes no time, so the loop is always idle and never late. */
-export function performanceCalls({ constants, createELDHistogram, Histogram, ...native }: Internal): object {
+export function performanceCalls({ constants, Histogram, ...native }: Internal): object {
   // Native code goes on writing real times into its own.
   const milestones = new Float64Array(native.milestones.length);
   milestones[constants.NODE_PERFORMANCE_MILESTONE_LOOP_EXIT] = -1;
@@ -39,18 +39,16 @@ export function performanceCalls({ constants, createELDHistogram, Histogram, ...
     installGarbageCollectionTracking: nothing,
     removeGarbageCollectionTracking: nothing,
     updateGarbageCollectionTracking: nothing,
-    createELDHistogram:
-      createELDHistogram &&
-      ((resolutionMs: number) => {
-        const histogram = new Histogram(1, Number.MAX_SAFE_INTEGER, 3);
-        const { reset } = histogram;
-        const sample = () => histogram.record(resolutionMs * 1e6);
-        return Object.assign(histogram, {
-          start: sample,
-          stop: nothing,
-          reset: () => reset.call(histogram) ?? sample(),
-        });
-      }),
+    createELDHistogram(resolutionMs: number) {
+      const histogram = new Histogram(1, Number.MAX_SAFE_INTEGER, 3);
+      const { reset } = histogram;
+      const sample = () => histogram.record(resolutionMs * 1e6);
+      return Object.assign(histogram, {
+        start: sample,
+        stop: nothing,
+        reset: () => reset.call(histogram) ?? sample(),
+      });
+    },
   };
 }
 

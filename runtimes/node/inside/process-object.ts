@@ -93,7 +93,7 @@ export function endProcess(): void {
   const { privateSymbols, getPromiseDetails } = nativeBinding('util');
   const entry = (globalThis as Internal)[privateSymbols.entry_point_promise_private_symbol];
   const isUnsettled = entry !== undefined && getPromiseDetails(entry)[0] === 0;
-  // With `process.exit`, Node 20 would not look for such an `await`.
+  // Not `process.exit`, which the program may have replaced: Node does not call it at a natural end.
   Object.assign(process, { _exiting: true });
   process.emit('exit', Number(process.exitCode ?? 0));
   exit(Number(process.exitCode ?? (isUnsettled ? exitCodes.unsettled : 0)) & 0xff);

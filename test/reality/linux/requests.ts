@@ -12,7 +12,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { latencyBucket, quantileMs } from '../../../protocol/latency-buckets.ts';
 import { type ResponseTimes, type Scenario, timeoutMs } from '../scenario.ts';
 import { ControlGroup } from './control-group.ts';
-import { jiti } from './typescript.ts';
 
 const scenario = JSON.parse(process.argv[2] ?? '') as Scenario & { sendTimes: readonly number[] };
 const agent = scenario.keepsConnections ? new Agent({ keepAlive: true, maxFreeSockets: 500 }) : false;
@@ -30,7 +29,7 @@ function place(group: ControlGroup, children: readonly ChildProcess[]): void {
 /** Starts the server and its neighbour. Returns the server and its port. */
 async function startPrograms(): Promise<{ server: ChildProcess; port: number }> {
   const { cpuMs, threads, requestMilli = 1000, limitMilli, neighbour } = scenario;
-  const server = fork(jiti, [join(import.meta.dirname, 'server.ts'), String(cpuMs), String(threads)]);
+  const server = fork(join(import.meta.dirname, 'server.ts'), [String(cpuMs), String(threads)]);
   const [port] = (await once(server, 'message')) as [number];
   place(measurement.makeContainer('server', requestMilli, limitMilli), [server]);
   if (neighbour !== undefined) {

@@ -125,7 +125,7 @@ async function writeFileInSteps(path: Internal, flags: number, mode: number, dat
   return [];
 }
 
-/** The jobs of Node 26. */
+/** What Node does in one job of its thread pool. */
 const jobs = {
   ReadFileJob: jobOf((path, flags) => jobSteps.read(path, flags, kUsePromises)),
   WriteFileJob: jobOf(writeFileInSteps),

@@ -142,8 +142,7 @@ export const operations: Readonly<Record<string, FsOperation>> = {
     takes: 'p',
     run(path, isBig) {
       const [type, blocks, free] = calls.statfs(path);
-      const sizes = process.version.startsWith('v20') ? [4096] : [4096, 4096];
-      const all = [type, ...sizes, blocks, free, free, blocks, blocks];
+      const all = [type, 4096, 4096, blocks, free, free, blocks, blocks];
       return isBig ? BigInt64Array.from(all, BigInt) : Float64Array.from(all);
     },
   },

@@ -36,11 +36,7 @@ const indexFiles = ['index.js', 'index.json', 'index.node'];
 
 /** The part of the binding `fs` that only the loader uses. */
 export const loaderCalls = {
-  internalModuleStat: (...args: unknown[]) => kindAt(args.at(-1) as string),
-  internalModuleReadJSON(path: string) {
-    const text = textOf(path);
-    return text === undefined ? [] : [text, true];
-  },
+  internalModuleStat: kindAt,
   getFormatOfExtensionlessFile: (path: string) => Number(textOf(path)?.startsWith('\0asm') === true),
   legacyMainResolve(place: string, main: string | undefined, base: string | undefined): number {
     const folder = pathOf(place).replace(/package\.json$/, '');

@@ -1,14 +1,14 @@
 /** Types of API objects: Kubernetes's own, with the fields that every stored object has as required ones. */
 
-import type * as apps from 'kubernetes-types/apps/v1.js';
-import type * as batch from 'kubernetes-types/batch/v1.js';
-import type * as coordination from 'kubernetes-types/coordination/v1.js';
-import type * as core from 'kubernetes-types/core/v1.js';
-import type * as discovery from 'kubernetes-types/discovery/v1.js';
-import type * as meta from 'kubernetes-types/meta/v1.js';
-import type * as networking from 'kubernetes-types/networking/v1.js';
-import type * as policy from 'kubernetes-types/policy/v1.js';
-import type * as storage from 'kubernetes-types/storage/v1.js';
+import type * as apps from './api-types/apps-v1.ts';
+import type * as batch from './api-types/batch-v1.ts';
+import type * as coordination from './api-types/coordination-v1.ts';
+import type * as core from './api-types/core-v1.ts';
+import type * as discovery from './api-types/discovery-v1.ts';
+import type * as meta from './api-types/meta-v1.ts';
+import type * as networking from './api-types/networking-v1.ts';
+import type * as policy from './api-types/policy-v1.ts';
+import type * as storage from './api-types/storage-v1.ts';
 
 /** Metadata of a stored object, with its name, uid and version. Times are RFC 3339 in UTC. */
 export interface ObjectMeta extends Omit<meta.ObjectMeta, 'managedFields'> {

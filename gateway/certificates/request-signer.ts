@@ -6,7 +6,7 @@
 import { ownField } from '../../protocol/copy-object.ts';
 import 'reflect-metadata';
 import * as x509 from '@peculiar/x509';
-import type * as certificates from 'kubernetes-types/certificates/v1.js';
+import type * as certificates from '../../protocol/api-types/certificates-v1.ts';
 import type { ObjectChanged, ObjectReplace } from '../../protocol/messages/api.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';

@@ -1,9 +1,4 @@
-/**
- * Field documentation in Kubernetes's own words, read from the comments of the npm package `kubernetes-types` on first
- * use.
- *
- * Without the package there is no documentation.
- */
+/** Field documentation in Kubernetes's own words, read from the comments of the generated types on first use. */
 
 import { getOrCreate } from '../../protocol/memoize.ts';
 
@@ -13,7 +8,7 @@ export interface TypeDocs {
   readonly fields: ReadonlyMap<string, string>;
 }
 
-/** Reads one file of the package, such as `core/v1.d.ts`; undefined if it does not exist. */
+/** Reads one file of types, such as `core-v1`; undefined if it does not exist. */
 export type ReadDocs = (file: string) => string | undefined;
 
 /** The documentation of all types. */
@@ -37,17 +32,15 @@ export class FieldDocs {
   }
 }
 
-/** Returns the file that declares the types of a package: `io.k8s.api.core.v1` is in `core/v1.d.ts`. */
+/** Returns the file that declares the types of a package: `io.k8s.api.core.v1` is in `core-v1`. */
 function fileOf(packageName: string): string | undefined {
-  if (packageName === 'io.k8s.apimachinery.pkg.runtime') return 'runtime.d.ts';
-  if (packageName === 'io.k8s.apimachinery.pkg.version') return 'version.d.ts';
-  if (packageName === 'io.k8s.apimachinery.pkg.api.resource') return 'api/resource.d.ts';
-  const match = /^io\.k8s\..*\b([a-z]+)\.(v\d\w*)$/.exec(packageName);
-  return match === null ? undefined : `${match[1]}/${match[2]}.d.ts`;
+  if (!packageName.startsWith('io.k8s.')) return undefined;
+  const [group, version = ''] = packageName.split('.').slice(-2);
+  return /^v\d/.test(version) ? `${group}-${version}` : 'apimachinery';
 }
 
 /** Matches a type at the start of a line, or a field of the last type, with the comment above it if there is one. */
-const declared = /^(?: *\/\*\*([\s\S]*?)\*\/\n)?(?:export (?:interface|type) (\w+)| {4}"?([\w$-]+)"?\??:)/gm;
+const declared = /^(?: *\/\*\*([\s\S]*?)\*\/\n)?(?:export (?:interface|type) (\w+)| {2,4}'?([\w$-]+)'?\??:)/gm;
 
 function readTypes(text: string): ReadonlyMap<string, TypeDocs> {
   const types = new Map<string, TypeDocs>();
@@ -65,7 +58,7 @@ function readTypes(text: string): ReadonlyMap<string, TypeDocs> {
 /** Removes the stars of a comment. */
 function plain(comment: string): string {
   return comment
-    .replace(/^[ \t]*\* ?/gm, '')
+    .replace(/\n *\* ?/g, '\n')
     .replaceAll('*\\/', '*/')
     .trim();
 }

@@ -1,14 +1,12 @@
-/** Reads the files of the npm package `kubernetes-types` where it is installed. */
+/** Reads the files of the API's types, whose comments are the documentation of fields. */
 
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import path from 'node:path';
 
-/** Returns a file of the package; undefined where there is none. */
+/** Returns a file in the sources, or its declarations in a build. A stand-alone `kube-apiserver` has none. */
 export function readInstalledDocs(file: string): string | undefined {
   try {
-    const root = path.dirname(createRequire(import.meta.url).resolve('kubernetes-types/package.json'));
-    return readFileSync(path.join(root, file), 'utf8');
+    const ending = import.meta.url.endsWith('.ts') ? 'ts' : 'd.ts';
+    return readFileSync(new URL(`../../protocol/api-types/${file}.${ending}`, import.meta.url), 'utf8');
   } catch {
     return undefined;
   }

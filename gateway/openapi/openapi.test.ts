@@ -245,11 +245,10 @@ describe('the schema of a custom kind', () => {
 });
 
 describe('field documentation', () => {
-  it('is read from the installed package', () => {
+  it('exists for every field of a pod', () => {
     const docs = new FieldDocs(readInstalledDocs).of(`${core}.PodSpec`) as TypeDocs;
     expect(docs.description).toBe('PodSpec is a description of a pod.');
-    const fields = Object.keys(schemaOf('v1', 'Pod')?.fields?.spec?.fields ?? {});
-    expect(fields).toEqual(expect.arrayContaining([...docs.fields.keys()]));
+    expect([...docs.fields.keys()]).toEqual(Object.keys(schemaOf('v1', 'Pod')?.fields?.spec?.fields ?? {}));
   });
 
   it('exists for types and fields', () => {
@@ -261,7 +260,7 @@ describe('field documentation', () => {
     expect(custom?.properties?.metadata?.description).toMatch(/^Standard object's metadata/);
   });
 
-  it('is absent if the package is not installed', async () => {
+  it('is absent if the files of the types are', async () => {
     const bare = await openApiV2(groups, 'v1.36.0', new FieldDocs(() => undefined));
     expect(bare.definitions[`${core}.Pod`]).not.toHaveProperty('description');
     expect(Object.keys(bare.definitions)).toEqual(Object.keys(v2.definitions));
@@ -283,13 +282,13 @@ describe('field documentation', () => {
       '     * Several',
       '     * lines.',
       '     */',
-      '    "two-words"?: Array<string>;',
+      "    'two-words'?: string[];",
       '}',
       'export interface Next {',
       '    one: string;',
       '}',
     ].join('\n');
-    const docs = new FieldDocs((file) => (file === 'core/v1.d.ts' ? text : undefined));
+    const docs = new FieldDocs((file) => (file === 'core-v1' ? text : undefined));
     expect(docs.of(`${core}.Type`)?.description).toBe('Type has two\n\nparagraphs, and a star */ in it.');
     expect(docs.of(`${core}.Type`)?.fields).toEqual(
       new Map([

@@ -16,7 +16,7 @@ export function success(details?: Details): Status {
 export const createdStatus: Status = { ...success(), code: 201 };
 
 function failureStatus(code: number, reason: string, message: string, details?: Details): Status {
-  const head = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason };
+  const head = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason } as const;
   return details === undefined ? copyWith(head, { code }) : copyWith(head, { details, code });
 }
 

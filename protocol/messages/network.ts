@@ -1,6 +1,6 @@
 /** Messages of a node's network: addresses, packets and forwarding rules; also name resolution. */
 
-import type { NetworkPolicyEgressRule } from 'kubernetes-types/networking/v1.js';
+import type { NetworkPolicyEgressRule } from '../api-types/networking-v1.ts';
 import type { Message } from '../message.ts';
 import type { Labels } from '../objects.ts';
 import type { DnsQuestion, DnsResponse } from './dns-records.ts';

@@ -1,7 +1,7 @@
 /** Drivers of devices: the ResourceSlices that they publish, and how kubelets let them prepare claims. */
 
 import { expect, test } from 'vitest';
-import type { resourcev1 } from '../../protocol/kubernetes/schema/newer-fields.ts';
+import type * as resourcev1 from '../../protocol/api-types/resource-v1.ts';
 import type { KubernetesObject, Node, Pod, StoredObject } from '../../protocol/objects.ts';
 import { nodeAddress } from '../../protocol/subjects.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';

@@ -5,8 +5,8 @@
  * policies come and go.
  */
 
-import type { NetworkPolicyPort } from 'kubernetes-types/networking/v1.js';
 import { beforeAll, describe, expect, test } from 'vitest';
+import type { NetworkPolicyPort } from '../../protocol/api-types/networking-v1.ts';
 import type { NetworkPolicy, Pod } from '../../protocol/objects.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';
 import { addressOf } from '../web.ts';

@@ -32,8 +32,7 @@ const impure: readonly { word: RegExp; instead: string }[] = [
 const pureLayers = ['protocol', 'actors'];
 
 /** Packages the pure layers may use; each computes and does nothing else. */
-const purePackages =
-  /^(xstate|msgpackr|protobufjs|re2js|tzdata|fflate|diff|yaml|picocolors|@noble\/hashes\/.*|kubernetes-types\/.*)$/;
+const purePackages = /^(xstate|msgpackr|protobufjs|re2js|tzdata|fflate|diff|yaml|picocolors|@noble\/hashes\/.*)$/;
 
 /** Checks one source by all rules. */
 export function check(source: Source): Refusal[] {
@@ -47,7 +46,8 @@ const declarationsMax = 2;
 /** Checks that the name of each exported type has one meaning. */
 export function checkTypeNames(sources: readonly Source[]): Refusal[] {
   const counts = new Map<string, number>();
-  const types = sources.flatMap((source) => exportedTypes(source).map((type) => ({ source, ...type })));
+  const written = sources.filter((source) => !isGenerated(source));
+  const types = written.flatMap((source) => exportedTypes(source).map((type) => ({ source, ...type })));
   for (const { name } of types) counts.set(name, (counts.get(name) ?? 0) + 1);
   return types.flatMap(({ source, name, line }) => {
     const count = counts.get(name) ?? 0;
@@ -162,11 +162,14 @@ function checkForm(source: Source): Refusal[] {
   ];
 }
 
+function isGenerated({ text }: Source): boolean {
+  return text.startsWith('/** Generated');
+}
+
 function checkShape(source: Source): Refusal[] {
   const refusals: Refusal[] = [];
   const lines = source.text.split('\n').length;
-  const isTable = source.text.startsWith('/** Generated');
-  if (lines > maxLines && !isTable) {
+  if (lines > maxLines && !isGenerated(source)) {
     refusals.push(
       refuse(source, lines, `has ${lines} lines, more than ${maxLines}: split it by idea, not into part 2`),
     );

@@ -5,11 +5,11 @@
  * resource of a DeviceClass needs a node with free devices, and leaves them free.
  */
 
+import type * as resourcev1 from '../../../protocol/api-types/resource-v1.ts';
 import { ownField } from '../../../protocol/copy-object.ts';
 import type { ResourceSlice } from '../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import { controllerOf, objectKey } from '../../../protocol/kubernetes/meta.ts';
 import { parseQuantity } from '../../../protocol/kubernetes/quantity.ts';
-import type { resourcev1 } from '../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
 import { byIndex, putObject, removeObject } from '../../client-go/store.ts';
 import { reserveFor, withShareIds } from '../../control-plane/scheduler/devices/claim-binding.ts';

@@ -1,6 +1,6 @@
 /** What the drivers of devices differ in: their devices, and what containers see of these. */
 
-import type { resourcev1 } from '../../../protocol/kubernetes/schema/newer-fields.ts';
+import type * as resourcev1 from '../../../protocol/api-types/resource-v1.ts';
 import type { DevicesReported, PreparedDevice } from '../../../protocol/messages/device-plugin.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { ResourceClaim } from '../../node/pod/claims/claimed-devices.ts';

@@ -1,8 +1,8 @@
 /** The state of a driver of devices. */
 
 import type { Self, StreamKey } from '../../../protocol/actor.ts';
+import type * as resourcev1 from '../../../protocol/api-types/resource-v1.ts';
 import type { ResourceSlice } from '../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
-import type { resourcev1 } from '../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { DeviceDriverInput } from '../../../protocol/messages/device-plugin.ts';
 import type { SliceWrite, WrittenSlice } from './slice-writes.ts';
 

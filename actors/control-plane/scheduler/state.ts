@@ -1,7 +1,7 @@
 /** The state of a scheduler. All of it comes from the API server, and is lost with the process. */
 
 import type { Self } from '../../../protocol/actor.ts';
-import type { resourcev1 } from '../../../protocol/kubernetes/schema/newer-fields.ts';
+import type * as resourcev1 from '../../../protocol/api-types/resource-v1.ts';
 import type {
   ObjectCreate,
   ObjectDelete,

@@ -1,6 +1,6 @@
 /** The objects of the Gateway API (https://gateway-api.sigs.k8s.io), as far as controllers read them. */
 
-import type { LabelSelector } from 'kubernetes-types/meta/v1.js';
+import type { LabelSelector } from '../../../protocol/api-types/meta-v1.ts';
 import { keyOf } from '../../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 

@@ -1,6 +1,6 @@
 /** The routes that Ingresses describe, for one controller. */
 
-import type * as networking from 'kubernetes-types/networking/v1.js';
+import type * as networking from '../../../protocol/api-types/networking-v1.ts';
 import type { StoredObject } from '../../../protocol/objects.ts';
 import type { ControllerRules } from './known-controllers.ts';
 import type { ProxyRoute, RouteBackend } from './routes.ts';

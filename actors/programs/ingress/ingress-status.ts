@@ -1,6 +1,6 @@
 /** The status of Ingresses: the addresses at which their controller is reached. */
 
-import type * as networking from 'kubernetes-types/networking/v1.js';
+import type * as networking from '../../../protocol/api-types/networking-v1.ts';
 import type { Node } from '../../../protocol/objects.ts';
 import { nodeOf } from '../../../protocol/subjects.ts';
 import { expandVariables, variablesOf } from '../pod-access.ts';

@@ -1,6 +1,6 @@
 /** Roles, accounts and configuration, in the words of `kubectl describe`. */
 
-import type * as rbac from 'kubernetes-types/rbac/v1.js';
+import type * as rbac from '../../../protocol/api-types/rbac-v1.ts';
 import { decodeBase64 } from '../../../protocol/kubernetes/base64.ts';
 import type { ConfigMap, Secret, ServiceAccount, StoredObject } from '../../../protocol/objects.ts';
 import type { ClusterReader } from './cluster-reader.ts';

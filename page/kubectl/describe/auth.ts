@@ -1,6 +1,6 @@
 /** `kubectl auth`: what the user may do, and who the user is. */
 
-import type * as rbac from 'kubernetes-types/rbac/v1.js';
+import type * as rbac from '../../../protocol/api-types/rbac-v1.ts';
 import { booleanFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
 import { CommandError, isReason } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import { objectPrinter, outputFlags } from '../../../protocol/kubernetes/kubectl/printing/object-printer.ts';

@@ -1,6 +1,6 @@
 /** HorizontalPodAutoscalers, in the words of `kubectl describe`. */
 
-import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
+import type * as autoscaling from '../../../protocol/api-types/autoscaling-v2.ts';
 import { quoted } from '../../../protocol/kubernetes/field-errors.ts';
 import type { StoredObject } from '../../../protocol/objects.ts';
 import { headLines, indentOf, line, tableLines, timeText } from './lines.ts';

@@ -1,6 +1,6 @@
 /** Containers of pods and templates, in the words of `kubectl describe`. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../protocol/api-types/core-v1.ts';
 import { quoted } from '../../../protocol/kubernetes/field-errors.ts';
 import type { Container, ContainerState, ContainerStatus, Pod, Probe } from '../../../protocol/objects.ts';
 import { envLines } from './environment-variables.ts';

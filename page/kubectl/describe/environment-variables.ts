@@ -1,6 +1,6 @@
 /** Environment variables of containers, in the words of `kubectl describe`. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../protocol/api-types/core-v1.ts';
 import { milliValue, parseQuantity, type Quantity, wholeValue } from '../../../protocol/kubernetes/quantity.ts';
 import type { Container, EnvVar, Pod } from '../../../protocol/objects.ts';
 import { indentOf, type TextMap } from './lines.ts';

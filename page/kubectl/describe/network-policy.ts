@@ -1,6 +1,6 @@
 /** NetworkPolicies, in the words of `kubectl describe`. Their lines have no columns. */
 
-import type * as networking from 'kubernetes-types/networking/v1.js';
+import type * as networking from '../../../protocol/api-types/networking-v1.ts';
 import { timeOf } from '../../../protocol/kubernetes/tables/age.ts';
 import { selectorCell } from '../../../protocol/kubernetes/tables/labels.ts';
 import type { NetworkPolicy } from '../../../protocol/objects.ts';

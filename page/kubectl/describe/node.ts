@@ -1,6 +1,6 @@
 /** Nodes, with what their pods request of them, in the words of `kubectl describe`. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../protocol/api-types/core-v1.ts';
 import { sumPodResources } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { isReason } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import {

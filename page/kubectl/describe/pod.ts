@@ -1,6 +1,6 @@
 /** Pods and pod templates, in the words of `kubectl describe`. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../protocol/api-types/core-v1.ts';
 import { qosClass } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { ageSince } from '../../../protocol/kubernetes/tables/age.ts';
 import { selectorCell } from '../../../protocol/kubernetes/tables/labels.ts';

@@ -1,7 +1,7 @@
 /** Namespaces and the limits in them, in the words of `kubectl describe`. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
-import type * as scheduling from 'kubernetes-types/scheduling/v1.js';
+import type * as core from '../../../protocol/api-types/core-v1.ts';
+import type * as scheduling from '../../../protocol/api-types/scheduling-v1.ts';
 import { formatQuantity, parseQuantity } from '../../../protocol/kubernetes/quantity.ts';
 import { formatLabels, selectorCell } from '../../../protocol/kubernetes/tables/labels.ts';
 import type { Namespace, PodDisruptionBudget, StoredObject } from '../../../protocol/objects.ts';

@@ -1,7 +1,7 @@
 /** Services, endpoints and Ingresses, in the words of `kubectl describe`. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
-import type * as networking from 'kubernetes-types/networking/v1.js';
+import type * as core from '../../../protocol/api-types/core-v1.ts';
+import type * as networking from '../../../protocol/api-types/networking-v1.ts';
 import { formatLabels } from '../../../protocol/kubernetes/tables/labels.ts';
 import type { EndpointSlice, Endpoints, Service, ServicePort, StoredObject } from '../../../protocol/objects.ts';
 import type { ClusterReader } from './cluster-reader.ts';

@@ -1,6 +1,6 @@
 /** CertificateSigningRequests, in the words of `kubectl describe`. */
 
-import type * as certificates from 'kubernetes-types/certificates/v1.js';
+import type * as certificates from '../../../protocol/api-types/certificates-v1.ts';
 import { decodeBase64 } from '../../../protocol/kubernetes/base64.ts';
 import { parsePem, readRequestSubject } from '../../../protocol/kubernetes/kinds/certificates/der.ts';
 import { humanDuration } from '../../../protocol/kubernetes/tables/age.ts';

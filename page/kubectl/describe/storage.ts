@@ -1,7 +1,7 @@
 /** Volumes and classes of storage, in the words of `kubectl describe`. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
-import type * as storage from 'kubernetes-types/storage/v1.js';
+import type * as core from '../../../protocol/api-types/core-v1.ts';
+import type * as storage from '../../../protocol/api-types/storage-v1.ts';
 import { formatLabels } from '../../../protocol/kubernetes/tables/labels.ts';
 import { quantityOf } from '../../../protocol/kubernetes/tables/quantities.ts';
 import type { PersistentVolume, StorageClass, StoredObject } from '../../../protocol/objects.ts';

@@ -1,6 +1,6 @@
 /** PersistentVolumeClaims, in the words of `kubectl describe`. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../protocol/api-types/core-v1.ts';
 import { oldClass } from '../../../protocol/kubernetes/kinds/core/persistent-volume.ts';
 import { ageSince } from '../../../protocol/kubernetes/tables/age.ts';
 import { quantityOf } from '../../../protocol/kubernetes/tables/quantities.ts';

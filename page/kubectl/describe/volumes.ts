@@ -1,6 +1,6 @@
 /** Volumes of pods and sources of PersistentVolumes, in the words of `kubectl describe`. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../protocol/api-types/core-v1.ts';
 import type { JsonObject } from '../../../protocol/json-object.ts';
 import { fieldsOf, isSet, objectsOf } from '../../../protocol/kubernetes/tables/fields.ts';
 import { goText, indentOf, keysOf, type TextMap } from './lines.ts';

@@ -1,7 +1,7 @@
 /** Controllers of pods that run on, in the words of `kubectl describe`. */
 
-import type * as apps from 'kubernetes-types/apps/v1.js';
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as apps from '../../../protocol/api-types/apps-v1.ts';
+import type * as core from '../../../protocol/api-types/core-v1.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { formatLabels, selectorCell, selectorText } from '../../../protocol/kubernetes/tables/labels.ts';
 import type {

@@ -1,6 +1,6 @@
 /** The containers of a pod, and which of them a command means when none is named. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../protocol/api-types/core-v1.ts';
 import { quoted } from '../../../protocol/kubernetes/field-errors.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 

@@ -1,6 +1,6 @@
 /** The RBAC kinds, and their subjects and rules. */
 
-import type * as rbac from 'kubernetes-types/rbac/v1.js';
+import type * as rbac from '../../api-types/rbac-v1.ts';
 import type { StoredObject } from '../../objects.ts';
 
 /** Rules for one namespace. */

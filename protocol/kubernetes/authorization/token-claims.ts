@@ -1,13 +1,15 @@
 /** The JWT claims of a ServiceAccount token (pkg/serviceaccount/claims.go). */
 
-import type * as authentication from 'kubernetes-types/authentication/v1.js';
+import type * as authentication from '../../api-types/authentication-v1.ts';
 import { projectedSeconds } from '../../messages/tokens.ts';
 import type { KubernetesObject, ServiceAccount, StoredObject } from '../../objects.ts';
 import { type FieldError, invalid } from '../field-errors.ts';
 import { serviceAccountUser } from './users.ts';
 
 /** A request for a token, with its metadata. */
-export type TokenRequest = StoredObject<authentication.TokenRequest>;
+export type TokenRequest = StoredObject<authentication.TokenRequest> & {
+  spec: authentication.TokenRequestSpec & { audiences: string[] };
+};
 
 /** The object that a token is bound to. The token becomes invalid when the object is deleted. */
 export interface BoundObject {

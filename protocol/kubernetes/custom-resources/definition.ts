@@ -1,6 +1,6 @@
 /** CustomResourceDefinitions: their spec, and the conditions in their status. */
 
-import type * as apiextensions from 'kubernetes-types/apiextensions/v1.js';
+import type * as apiextensions from '../../api-types/apiextensions-v1.ts';
 import type { KubernetesObject } from '../../objects.ts';
 import { hasCondition } from '../conditions.ts';
 import type { StructuralSchema } from './structural-schema.ts';

@@ -1,6 +1,6 @@
 /** The scope of a ResourceQuota: the objects that use what it limits. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../api-types/core-v1.ts';
 import type { KubernetesObject, Pod, StoredObject } from '../../objects.ts';
 import { qosClass } from '../kinds/core/pod/pod-resources.ts';
 import { resourceUsing } from './usage.ts';

@@ -1,11 +1,11 @@
 /** The quota usage of an object, by the names in quotas, for admission and the quota controller. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../api-types/core-v1.ts';
+import type * as resourcev1 from '../../api-types/resource-v1.ts';
 import type { KubernetesObject, Pod, PodSpec } from '../../objects.ts';
 import { fromRfc3339 } from '../../time.ts';
 import { sumPodResources } from '../kinds/core/pod/pod-resources.ts';
 import { addQuantities, parseQuantity, type Quantity } from '../quantity.ts';
-import type { resourcev1 } from '../schema/newer-fields.ts';
 
 /** Amounts by name: `pods`, `requests.cpu`, `count/jobs.batch`. */
 export type Usage = Readonly<Record<string, Quantity>>;

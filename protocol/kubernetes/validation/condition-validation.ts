@@ -1,6 +1,6 @@
 /** The validation of conditions in the form that newer kinds share (apimachinery's `ValidateConditions`). */
 
-import type * as meta from 'kubernetes-types/meta/v1.js';
+import type * as meta from '../../api-types/meta-v1.ts';
 import { duplicate, type FieldError, invalid, notSupported, required, tooLong } from '../field-errors.ts';
 import { qualifiedName } from '../names.ts';
 import { byteLength, nameErrors } from './fields.ts';

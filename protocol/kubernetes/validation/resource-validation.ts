@@ -1,6 +1,6 @@
 /** The validation of compute resources: their names and quantities. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../api-types/core-v1.ts';
 import { ownField } from '../../copy-object.ts';
 import { type FieldError, forbidden, invalid, required } from '../field-errors.ts';
 import { validateClaimReferences } from '../kinds/core/pod/pod-claims.ts';

@@ -1,6 +1,6 @@
 /** Warnings that several kinds give to those who write them. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../api-types/core-v1.ts';
 import { ownField } from '../../copy-object.ts';
 import type { KubernetesObject } from '../../objects.ts';
 import { canonicalQuantity, parseQuantity } from '../quantity.ts';

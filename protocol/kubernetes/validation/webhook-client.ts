@@ -1,6 +1,6 @@
 /** The address of a webhook: a URL or a Service (apiserver's `util/webhook`). */
 
-import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
+import type * as admission from '../../api-types/admissionregistration-v1.ts';
 import { type FieldError, invalid, required } from '../field-errors.ts';
 import { fillMissing, mapField } from '../kinds/fill-fields.ts';
 import { dns1035Label, dns1123Subdomain, portNumber } from '../names.ts';

@@ -1,6 +1,6 @@
 /** What workloads have in common: their replicas, selectors, templates and counts. */
 
-import type * as apps from 'kubernetes-types/apps/v1.js';
+import type * as apps from '../../api-types/apps-v1.ts';
 import { copyWith } from '../../copy-object.ts';
 import { deepEqual } from '../../deep-equal.ts';
 import type { KubernetesObject, LabelSelector, PodTemplateSpec } from '../../objects.ts';

@@ -11,8 +11,8 @@ import { makeAllocator } from '../../../actors/control-plane/scheduler/devices/a
 import { extendedClaimOf } from '../../../actors/control-plane/scheduler/devices/extended-claim.ts';
 import { sliceIndexers } from '../../../actors/control-plane/scheduler/devices/pools.ts';
 import type { DeviceClass, ResourceClaim } from '../../../actors/control-plane/scheduler/devices/requested-devices.ts';
+import type * as resourcev1 from '../../../protocol/api-types/resource-v1.ts';
 import type { ResourceSlice } from '../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
-import type { resourcev1 } from '../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
 import { decision } from '../decision.ts';
 

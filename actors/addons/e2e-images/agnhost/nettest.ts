@@ -1,6 +1,6 @@
 /** `agnhost nettest`: it writes to all pods of a Service, and counts who has written to it. */
 
-import type { Endpoints } from 'kubernetes-types/core/v1.js';
+import type { Endpoints } from '../../../../protocol/api-types/core-v1.ts';
 import { defineProgram, type Process } from '../../../programs/program.ts';
 import { readFlags } from '../go-flags.ts';
 import { jsonOf, notFound, urlOf } from '../go-http.ts';

@@ -3,7 +3,7 @@
  * in their environment.
  */
 
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import type { ExampleDriver, PreparedDevice } from '../../../../protocol/messages/device-plugin.ts';
 import type { ResourceClaim } from '../../../node/pod/claims/claimed-devices.ts';
 import { type AllocatedDevice, type DriverKind, devicesOfClaim } from '../driver-kind.ts';

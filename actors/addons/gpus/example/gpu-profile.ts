@@ -1,7 +1,7 @@
 /** The fake GPUs of the DRA example driver (`internal/profiles/gpu` in kubernetes-sigs/dra-example-driver). */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import { byteQuantity, canonicalQuantity } from '../../../../protocol/kubernetes/quantity.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { AllocatedDevice, Device, SliceContent } from '../driver-kind.ts';
 import { deviceUuid } from '../nvidia/gpus.ts';
 import { countSetting, type ExampleProfile, isOn, type Settings } from './settings.ts';

@@ -1,5 +1,6 @@
 /** The GPUs of a node, with their ids, and as ResourceSlices describe them. */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import {
   cudaVersion,
   driverVersion,
@@ -8,7 +9,6 @@ import {
   type MigProfile,
 } from '../../../../protocol/gpu-catalogue.ts';
 import { canonicalQuantity } from '../../../../protocol/kubernetes/quantity.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { NodeGpus } from '../../../../protocol/node-gpus.ts';
 import { configHash } from '../../../node/kubelet/config-hash.ts';
 

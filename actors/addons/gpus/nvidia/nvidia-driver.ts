@@ -1,7 +1,7 @@
 /** NVIDIA's drivers: the device plugin, which offers `nvidia.com/gpu`, and the DRA driver `gpu.nvidia.com`. */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import { type GpuType, gpuTypes } from '../../../../protocol/gpu-catalogue.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { DeviceEdits, NvidiaDriver, PreparedDevice } from '../../../../protocol/messages/device-plugin.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import { type BrokenDevices, type DriverKind, devicesOfClaim, type SliceContent } from '../driver-kind.ts';

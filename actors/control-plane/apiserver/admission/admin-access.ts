@@ -1,7 +1,7 @@
 /** The access of administrators to devices in use, which claims get only in namespaces with a label. */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import { forbidden } from '../../../../protocol/kubernetes/field-errors.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import type { KubernetesObject, Status } from '../../../../protocol/objects.ts';
 import type { ApiServerState } from '../state.ts';

@@ -1,7 +1,7 @@
 /** The default class of a PersistentVolumeClaim or an Ingress (DefaultStorageClass, DefaultIngressClass). */
 
-import type * as core from 'kubernetes-types/core/v1.js';
-import type * as networking from 'kubernetes-types/networking/v1.js';
+import type * as core from '../../../../protocol/api-types/core-v1.ts';
+import type * as networking from '../../../../protocol/api-types/networking-v1.ts';
 import { defaultClassOf } from '../../../../protocol/kubernetes/default-class.ts';
 import { hasClass } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';

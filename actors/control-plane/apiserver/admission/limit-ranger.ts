@@ -1,6 +1,6 @@
 /** The defaults and limits of a namespace's LimitRanges (LimitRanger). */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../protocol/api-types/core-v1.ts';
 import { copyWith } from '../../../../protocol/copy-object.ts';
 import { isSidecar } from '../../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { withMeta } from '../../../../protocol/kubernetes/meta.ts';

@@ -1,6 +1,6 @@
 /** The checks of the Pod Security Standards, for the levels baseline and restricted. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../protocol/api-types/core-v1.ts';
 import type { ObjectMeta, PodSpec } from '../../../../protocol/objects.ts';
 
 /** Returns the reason and the detail of a violation, or undefined if there is none. */

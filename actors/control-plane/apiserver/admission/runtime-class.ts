@@ -1,6 +1,6 @@
 /** The defaults of a pod's RuntimeClass: the overhead of its runtime, and the nodes that support it (RuntimeClass). */
 
-import type * as node from 'kubernetes-types/node/v1.js';
+import type * as node from '../../../../protocol/api-types/node-v1.ts';
 import { ownField } from '../../../../protocol/copy-object.ts';
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';

@@ -1,6 +1,6 @@
 /** The service account of a pod, and the volume with the account's token (ServiceAccount). */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../protocol/api-types/core-v1.ts';
 import { copyOf, copyWith } from '../../../../protocol/copy-object.ts';
 import { isMirror } from '../../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';

@@ -1,10 +1,10 @@
 /** The permissions that the parts of a ResourceClaim's status need (pkg/registry/resource). */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import type { ResourceAttributes } from '../../../../protocol/kubernetes/authorization/attributes.ts';
 import { forbiddenStatus } from '../../../../protocol/kubernetes/authorization/forbidden.ts';
 import { type FieldError, forbidden } from '../../../../protocol/kubernetes/field-errors.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import type { UserInfo } from '../../../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../../../protocol/objects.ts';

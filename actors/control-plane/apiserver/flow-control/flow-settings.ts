@@ -3,7 +3,7 @@
  * default ones while nobody has asked for objects of these kinds.
  */
 
-import type * as flowcontrol from 'kubernetes-types/flowcontrol/v1.js';
+import type * as flowcontrol from '../../../../protocol/api-types/flowcontrol-v1.ts';
 import {
   defaultFlowSchemas,
   defaultPriorityLevels,

@@ -1,6 +1,6 @@
 /** What API Priority and Fairness decides by: levels, FlowSchemas and flows. */
 
-import type * as flowcontrol from 'kubernetes-types/flowcontrol/v1.js';
+import type * as flowcontrol from '../../../../protocol/api-types/flowcontrol-v1.ts';
 import type { FlowSchema } from '../../../../protocol/kubernetes/kinds/flowcontrol/flow-control-defaults.ts';
 
 /** A priority level, with its share of the server. */

@@ -1,6 +1,6 @@
 /** Finds the flow of a request: the FlowSchema that matches it, its priority level, and the queues that it may use. */
 
-import type * as flowcontrol from 'kubernetes-types/flowcontrol/v1.js';
+import type * as flowcontrol from '../../../../protocol/api-types/flowcontrol-v1.ts';
 import { attributesOf, type ResourceAttributes } from '../../../../protocol/kubernetes/authorization/attributes.ts';
 import { includesOrAll } from '../../../../protocol/kubernetes/authorization/rule-match.ts';
 import type { FlowSchema } from '../../../../protocol/kubernetes/kinds/flowcontrol/flow-control-defaults.ts';

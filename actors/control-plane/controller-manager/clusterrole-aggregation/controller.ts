@@ -3,7 +3,7 @@
  * it selects.
  */
 
-import type * as rbac from 'kubernetes-types/rbac/v1.js';
+import type * as rbac from '../../../../protocol/api-types/rbac-v1.ts';
 import { copyWith } from '../../../../protocol/copy-object.ts';
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../../../protocol/kubernetes/selectors/label-selectors.ts';

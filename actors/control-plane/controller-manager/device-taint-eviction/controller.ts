@@ -5,11 +5,11 @@
  * As in Kubernetes 1.36, only the claims in a pod's spec count, and not the one for its extended resources.
  */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import { isTolerated } from '../../../../protocol/kubernetes/kinds/resource/device-tolerations.ts';
 import { claimReferredTo } from '../../../../protocol/kubernetes/kinds/resource/pod-claim-names.ts';
 import { resourceSliceResource } from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import { isControlledBy, isDeleting, keyOf, objectKey, splitKey } from '../../../../protocol/kubernetes/meta.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { Pod, StoredObject } from '../../../../protocol/objects.ts';
 import { fromRfc3339 } from '../../../../protocol/time.ts';

@@ -3,7 +3,7 @@
  * those of things outside the cluster.
  */
 
-import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
+import type * as autoscaling from '../../../../protocol/api-types/autoscaling-v2.ts';
 import { hasCondition } from '../../../../protocol/kubernetes/conditions.ts';
 import { milliValue, parseQuantity } from '../../../../protocol/kubernetes/quantity.ts';
 import { groupResource } from '../../../../protocol/kubernetes/resources.ts';

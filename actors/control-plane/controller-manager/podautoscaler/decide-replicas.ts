@@ -1,6 +1,6 @@
 /** The limits on an autoscaler's speed: its recent proposals, its recent changes, and its policies (`behavior`). */
 
-import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
+import type * as autoscaling from '../../../../protocol/api-types/autoscaling-v2.ts';
 
 /** A number with its time, in ms on the monotonic clock. */
 export interface TimestampedValue {

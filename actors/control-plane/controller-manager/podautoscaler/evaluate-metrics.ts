@@ -1,6 +1,6 @@
 /** The metrics of an autoscaler: the calls that read them, and their evaluation. Each proposes a number of replicas, or says why it has no value. */
 
-import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
+import type * as autoscaling from '../../../../protocol/api-types/autoscaling-v2.ts';
 import type { HorizontalPodAutoscaler } from '../../../../protocol/kubernetes/kinds/autoscaling/autoscaling-v1.ts';
 import { approximateValue, parseQuantity } from '../../../../protocol/kubernetes/quantity.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';

@@ -1,6 +1,6 @@
 /** The metrics of an autoscaler, and how its status reports them. */
 
-import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
+import type * as autoscaling from '../../../../protocol/api-types/autoscaling-v2.ts';
 import {
   formatQuantity,
   milliValue,

@@ -1,7 +1,7 @@
 /** The note on what an autoscaler has decided. Its conditions have neither the numbers nor the fields. */
 
-import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
 import type { Self } from '../../../../protocol/actor.ts';
+import type * as autoscaling from '../../../../protocol/api-types/autoscaling-v2.ts';
 import type { HorizontalPodAutoscaler } from '../../../../protocol/kubernetes/kinds/autoscaling/autoscaling-v1.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import { plural } from '../../../../protocol/text/counts.ts';

@@ -1,12 +1,12 @@
 /** What the controller of ResourceClaims knows: the pods that use claims, the claims, and their templates. */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import {
   claimNamesOfPod,
   claimReferredTo,
   type PodClaim,
 } from '../../../../protocol/kubernetes/kinds/resource/pod-claim-names.ts';
 import { controllerOf, isControlledBy, isDeleting, keyOf } from '../../../../protocol/kubernetes/meta.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { Pod, StoredObject } from '../../../../protocol/objects.ts';
 import { byIndex, type Indexers, makeStore, type Store } from '../../../client-go/store.ts';
 import type { ResourceClaim } from '../../scheduler/devices/requested-devices.ts';

@@ -1,7 +1,7 @@
 /** The sync of a claim: pods that have ended leave it, and without any pod it has no devices. */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import { controllerOf, keyOf, withoutFinalizer } from '../../../../protocol/kubernetes/meta.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import { deleteCall, replaceCall } from '../controller/patches.ts';
 import { type PartialTable, stagesOf } from '../controller/stages.ts';
 import { endSync, failureOf, failWith, finishSync, isRefusedAs } from '../controller/sync.ts';

@@ -1,6 +1,6 @@
 /** The stages of a sync of pods and claims, and the data of each. */
 
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
 import type { ControllerSelf } from '../controller/reconciler.ts';
 import type { ClaimCache, ResourceClaim } from './cache.ts';

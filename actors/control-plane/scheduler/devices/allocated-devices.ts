@@ -1,6 +1,6 @@
 /** The devices that claims have. */
 
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import { parseAmounts, type UsedCapacity, useCapacity } from './capacity.ts';
 
 /** The allocated devices of a cluster, by id. Access for administrators does not count. */

@@ -1,6 +1,6 @@
 /** The allocation of a claim, as its status shows it. */
 
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import type { Node } from '../../../../protocol/objects.ts';
 import type { ChosenDevice, ChosenDevices } from './device-search.ts';
 import { type DeviceClass, nameOfRequest, type RequestedDevices, type ResourceClaim } from './requested-devices.ts';

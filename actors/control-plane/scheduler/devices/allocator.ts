@@ -1,7 +1,7 @@
 /** The allocator of devices: it finds devices on a node for all claims of a pod (`structured.Allocator`). */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import type { ResourceSlice } from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { Node } from '../../../../protocol/objects.ts';
 import type { Store } from '../../../client-go/store.ts';
 import type { AllocatedDevices } from './allocated-devices.ts';

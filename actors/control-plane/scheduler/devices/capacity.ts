@@ -1,5 +1,6 @@
 /** The capacity of devices, which several claims can share. */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import { ownField } from '../../../../protocol/copy-object.ts';
 import {
   compareQuantities,
@@ -8,7 +9,6 @@ import {
   type Quantity,
   wholeValue,
 } from '../../../../protocol/kubernetes/quantity.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { SliceDevice } from './slice-devices.ts';
 
 /** Amounts in billionths, by the name of the capacity. */

@@ -4,8 +4,8 @@
  * status at the end.
  */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import { objectKey, withFinalizer } from '../../../../protocol/kubernetes/meta.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import { makeUid } from '../../../../protocol/kubernetes/uid.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type { RequestExpired } from '../../../../protocol/messages/system.ts';

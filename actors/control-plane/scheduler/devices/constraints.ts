@@ -1,7 +1,7 @@
 /** The constraints of a claim: attributes in which all of its devices must agree, or differ. */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import { ownField } from '../../../../protocol/copy-object.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { SliceDevice } from './slice-devices.ts';
 
 /** The name of a request, and of the alternative that is tried. */

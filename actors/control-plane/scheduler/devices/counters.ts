@@ -1,7 +1,7 @@
 /** The counters that the partitions of a device share. A partition can be allocated while enough of them are left. */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import { parseQuantity } from '../../../../protocol/kubernetes/quantity.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { Pool } from './pools.ts';
 import type { SliceDevice } from './slice-devices.ts';
 

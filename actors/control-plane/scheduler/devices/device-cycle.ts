@@ -1,8 +1,8 @@
 /** What the scheduler finds out about the devices of a pod while it looks for a node. */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import { objectKey } from '../../../../protocol/kubernetes/meta.ts';
 import { cpuMilli } from '../../../../protocol/kubernetes/quantity.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import { matchesRequired, nodeAffinityOfTerms } from '../../../../protocol/kubernetes/selectors/node-terms.ts';
 import { memoizeByObject } from '../../../../protocol/memoize.ts';
 import type { Node, Pod } from '../../../../protocol/objects.ts';

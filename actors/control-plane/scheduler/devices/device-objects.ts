@@ -1,11 +1,11 @@
 /** The scheduler's cache of devices: claims, classes and slices, and which devices are taken. */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import {
   type ResourceSlice,
   resourceSliceResource,
 } from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import { controllerOf, keyOf, objectKey } from '../../../../protocol/kubernetes/meta.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import {

@@ -1,7 +1,7 @@
 /** What the requests of a claim ask for: devices of a class, or the first possible one of several alternatives. */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import { isTolerated } from '../../../../protocol/kubernetes/kinds/resource/device-tolerations.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { Node, StoredObject } from '../../../../protocol/objects.ts';
 import { AllocationError } from './allocation-error.ts';
 import type { RequestName } from './constraints.ts';

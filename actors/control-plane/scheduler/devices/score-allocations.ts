@@ -1,6 +1,6 @@
 /** The score of a node by the alternatives that its devices allow. */
 
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import { SchedulingError } from '../plugin.ts';
 import type { ResourceClaim } from './requested-devices.ts';
 

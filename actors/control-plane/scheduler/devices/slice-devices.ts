@@ -1,9 +1,9 @@
 /** The devices of ResourceSlices, with what the allocator asks again and again. */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import type { Value } from '../../../../protocol/kubernetes/cel/value.ts';
 import { deviceValue, selectsDevice } from '../../../../protocol/kubernetes/kinds/resource/device-selector.ts';
 import type { ResourceSlice } from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import { memoizeByObject, memoizeByPair } from '../../../../protocol/memoize.ts';
 
 /** A device of a slice. */

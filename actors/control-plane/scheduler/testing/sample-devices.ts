@@ -1,7 +1,7 @@
 /** Devices, classes and claims for tests of the scheduler. */
 
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import type { ResourceSlice } from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
 import type { DeviceClass, ResourceClaim } from '../devices/requested-devices.ts';
 import { type PodSample, pod } from './sample-objects.ts';

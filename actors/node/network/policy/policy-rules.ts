@@ -4,7 +4,7 @@ import type {
   NetworkPolicyEgressRule,
   NetworkPolicyIngressRule,
   NetworkPolicyPort,
-} from 'kubernetes-types/networking/v1.js';
+} from '../../../../protocol/api-types/networking-v1.ts';
 import {
   isEverything,
   matchesLabels,

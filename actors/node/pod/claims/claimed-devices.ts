@@ -1,6 +1,6 @@
 /** The ResourceClaims of a pod: their names, and which containers have their devices. */
 
-import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
+import type * as resourcev1 from '../../../../protocol/api-types/resource-v1.ts';
 import type { DeviceEdits, PreparedDevice } from '../../../../protocol/messages/device-plugin.ts';
 import type { DeviceStatus, PodDevices } from '../../../../protocol/messages/pod-worker.ts';
 import type { Container, Pod, StoredObject } from '../../../../protocol/objects.ts';

@@ -1,6 +1,6 @@
 /** ValidatingAdmissionPolicyBindings and MutatingAdmissionPolicyBindings, which put policies to work. */
 
-import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
+import type * as admission from '../../../api-types/admissionregistration-v1.ts';
 import type { JsonObject } from '../../../json-object.ts';
 import type { LabelSelector, StoredObject } from '../../../objects.ts';
 import { duplicate, type FieldError, invalid, notSupported, required } from '../../field-errors.ts';
@@ -13,7 +13,8 @@ import { defineKind } from '../define-kind.ts';
 import { fillMissing, mapField } from '../fill-fields.ts';
 import { defaultMatch, onlyChanges, validateMatch, validateParamRef } from './admission-policy-rules.ts';
 
-type Binding = StoredObject<admission.ValidatingAdmissionPolicyBinding>;
+/** Until it is validated, it may lack its required fields. */
+type Binding = StoredObject<{ spec?: Partial<admission.ValidatingAdmissionPolicyBindingSpec> }>;
 
 const actions = ['Audit', 'Deny', 'Warn'];
 

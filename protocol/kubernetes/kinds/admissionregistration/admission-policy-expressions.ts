@@ -1,6 +1,6 @@
 /** The CEL expressions of admission policies and webhooks (apiserver's `admission/plugin/cel`), and their check. */
 
-import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
+import type * as admission from '../../../api-types/admissionregistration-v1.ts';
 import { type CelField, type CelType, declaredNames, dyn, formatType, parseType } from '../../cel/cel-type.ts';
 import { checkExpression } from '../../cel/checker.ts';
 import { patchTypes } from '../../cel/patch-objects.ts';

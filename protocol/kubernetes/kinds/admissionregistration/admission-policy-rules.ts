@@ -1,6 +1,6 @@
 /** What both kinds of admission policies have in common. */
 
-import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
+import type * as admission from '../../../api-types/admissionregistration-v1.ts';
 import type { LabelSelector } from '../../../objects.ts';
 import type { CelType } from '../../cel/cel-type.ts';
 import { isReservedWord } from '../../cel/declared-type.ts';

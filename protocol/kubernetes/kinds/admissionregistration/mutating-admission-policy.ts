@@ -1,6 +1,6 @@
 /** MutatingAdmissionPolicies. */
 
-import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
+import type * as admission from '../../../api-types/admissionregistration-v1.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { type FieldError, invalid, notSupported, required } from '../../field-errors.ts';
 import { dns1123Subdomain } from '../../names.ts';

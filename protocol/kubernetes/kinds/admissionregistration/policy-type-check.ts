@@ -3,7 +3,7 @@
  * for (apiserver's `TypeChecker`). Custom resources are not checked.
  */
 
-import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
+import type * as admission from '../../../api-types/admissionregistration-v1.ts';
 import { type CelType, dyn } from '../../cel/cel-type.ts';
 import { checkExpression } from '../../cel/checker.ts';
 import { escapeName } from '../../cel/declared-type.ts';

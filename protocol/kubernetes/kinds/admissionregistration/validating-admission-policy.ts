@@ -1,6 +1,6 @@
 /** ValidatingAdmissionPolicies. */
 
-import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
+import type * as admission from '../../../api-types/admissionregistration-v1.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { type FieldError, invalid, required } from '../../field-errors.ts';

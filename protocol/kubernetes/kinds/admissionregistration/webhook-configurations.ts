@@ -1,6 +1,6 @@
 /** MutatingWebhookConfigurations and ValidatingWebhookConfigurations. */
 
-import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
+import type * as admission from '../../../api-types/admissionregistration-v1.ts';
 import type { KubernetesObject, LabelSelector } from '../../../objects.ts';
 import { duplicate, type FieldError, invalid, notSupported, required } from '../../field-errors.ts';
 import { dns1123Subdomain } from '../../names.ts';

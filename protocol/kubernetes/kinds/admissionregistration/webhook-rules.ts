@@ -1,6 +1,6 @@
 /** The rules that choose the requests of a webhook or an admission policy. */
 
-import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
+import type * as admission from '../../../api-types/admissionregistration-v1.ts';
 import { type FieldError, invalid, notSupported, required } from '../../field-errors.ts';
 import { validateEnum } from '../../validation/fields.ts';
 import { fillMissing, mapEach } from '../fill-fields.ts';

@@ -1,6 +1,6 @@
 /** DaemonSets. */
 
-import type * as apps from 'kubernetes-types/apps/v1.js';
+import type * as apps from '../../../api-types/apps-v1.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import type { DaemonSet } from '../../../objects.ts';
 import { type FieldError, invalid, notSupported, required } from '../../field-errors.ts';

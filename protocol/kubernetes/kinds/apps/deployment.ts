@@ -1,6 +1,6 @@
 /** Deployments. */
 
-import type * as apps from 'kubernetes-types/apps/v1.js';
+import type * as apps from '../../../api-types/apps-v1.ts';
 import type { Deployment } from '../../../objects.ts';
 import { type FieldError, forbidden, invalid, notSupported, required } from '../../field-errors.ts';
 import { withMeta } from '../../meta.ts';

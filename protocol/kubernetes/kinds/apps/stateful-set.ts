@@ -1,6 +1,6 @@
 /** StatefulSets. */
 
-import type * as apps from 'kubernetes-types/apps/v1.js';
+import type * as apps from '../../../api-types/apps-v1.ts';
 import { withFields } from '../../../copy-object.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import type { PodTemplateSpec, StatefulSet } from '../../../objects.ts';

@@ -1,6 +1,6 @@
 /** Reviews such as SubjectAccessReview. The API server answers them and never stores them. */
 
-import type * as authorization from 'kubernetes-types/authorization/v1.js';
+import type * as authorization from '../../../api-types/authorization-v1.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import type { KubernetesObject } from '../../../objects.ts';
 import { type FieldError, invalid } from '../../field-errors.ts';

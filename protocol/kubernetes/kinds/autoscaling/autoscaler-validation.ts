@@ -1,6 +1,6 @@
 /** The validation of HorizontalPodAutoscalers. */
 
-import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
+import type * as autoscaling from '../../../api-types/autoscaling-v2.ts';
 import { type FieldError, forbidden, invalid, notSupported, required } from '../../field-errors.ts';
 import { dns1123Label } from '../../names.ts';
 import { compareQuantities, parseQuantity } from '../../quantity.ts';

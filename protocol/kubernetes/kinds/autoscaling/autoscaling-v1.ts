@@ -1,7 +1,7 @@
 /** The conversion between autoscaling/v1 and autoscaling/v2, which is stored. */
 
-import type * as old from 'kubernetes-types/autoscaling/v1.js';
-import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
+import type * as old from '../../../api-types/autoscaling-v1.ts';
+import type * as autoscaling from '../../../api-types/autoscaling-v2.ts';
 import { tryParseJson } from '../../../json-object.ts';
 import type { KubernetesObject } from '../../../objects.ts';
 import { withMeta } from '../../meta.ts';

@@ -1,6 +1,6 @@
 /** HorizontalPodAutoscalers. */
 
-import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
+import type * as autoscaling from '../../../api-types/autoscaling-v2.ts';
 import type { JsonObject } from '../../../json-object.ts';
 import { type FieldError, invalid } from '../../field-errors.ts';
 import { dns1123Subdomain } from '../../names.ts';

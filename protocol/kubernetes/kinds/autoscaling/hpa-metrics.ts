@@ -1,6 +1,6 @@
 /** The conversion of metrics between autoscaling/v2 and the annotations of autoscaling/v1. */
 
-import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
+import type * as autoscaling from '../../../api-types/autoscaling-v2.ts';
 
 /** The target or current values of a metric in autoscaling/v1, for all metric types. In the order of Go's fields. */
 interface MetricValues {

@@ -1,7 +1,7 @@
 /** The defaults and the validation of CronJobs. */
 
-import type * as batch from 'kubernetes-types/batch/v1.js';
 import { expect, it } from 'vitest';
+import type * as batch from '../../../api-types/batch-v1.ts';
 import type { CronJob } from '../../../objects.ts';
 import { formatFieldError } from '../../field-errors.ts';
 import { cronJobKind } from './cron-job.ts';

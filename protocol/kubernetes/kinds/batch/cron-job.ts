@@ -1,6 +1,6 @@
 /** CronJobs. */
 
-import type * as batch from 'kubernetes-types/batch/v1.js';
+import type * as batch from '../../../api-types/batch-v1.ts';
 import type { CronJob } from '../../../objects.ts';
 import { type FieldError, invalid, notSupported, required } from '../../field-errors.ts';
 import { dns1123Subdomain } from '../../names.ts';

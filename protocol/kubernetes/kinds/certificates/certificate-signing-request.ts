@@ -1,6 +1,6 @@
 /** CertificateSigningRequests. */
 
-import type * as certificates from 'kubernetes-types/certificates/v1.js';
+import type * as certificates from '../../../api-types/certificates-v1.ts';
 import { copyWith, withFields } from '../../../copy-object.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import type { UserInfo } from '../../../messages/api.ts';

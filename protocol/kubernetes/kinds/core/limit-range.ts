@@ -1,6 +1,6 @@
 /** LimitRanges, which limit what each object of a namespace uses. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../api-types/core-v1.ts';
 import { ownField } from '../../../copy-object.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { duplicate, type FieldError, forbidden, invalid, required } from '../../field-errors.ts';

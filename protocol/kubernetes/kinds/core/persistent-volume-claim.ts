@@ -1,6 +1,6 @@
 /** PersistentVolumeClaims. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../api-types/core-v1.ts';
 import { withFields } from '../../../copy-object.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import type { KubernetesObject, PersistentVolumeClaim } from '../../../objects.ts';

@@ -1,6 +1,6 @@
 /** PersistentVolumes. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../api-types/core-v1.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import type { KubernetesObject, PersistentVolume } from '../../../objects.ts';
 import { toRfc3339 } from '../../../time.ts';

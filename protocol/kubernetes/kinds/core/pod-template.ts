@@ -1,6 +1,6 @@
 /** PodTemplates. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../api-types/core-v1.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { dns1123Subdomain } from '../../names.ts';
 import { kindTable, nameColumn, textColumn } from '../../tables/column.ts';

@@ -1,6 +1,6 @@
 /** ResourceQuotas, which limit what a namespace uses. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../api-types/core-v1.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { type FieldError, invalid, required } from '../../field-errors.ts';
 import { dns1123Subdomain } from '../../names.ts';

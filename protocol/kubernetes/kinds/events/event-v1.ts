@@ -3,7 +3,7 @@
  * differently.
  */
 
-import type * as events from 'kubernetes-types/events/v1.js';
+import type * as events from '../../../api-types/events-v1.ts';
 import type { KubernetesEvent, StoredObject } from '../../../objects.ts';
 import { type FieldError, invalid, required } from '../../field-errors.ts';
 import { dns1123Subdomain } from '../../names.ts';

@@ -3,7 +3,7 @@
  * mandatory ones, whose specs are fixed, and the suggested ones.
  */
 
-import type * as flowcontrol from 'kubernetes-types/flowcontrol/v1.js';
+import type * as flowcontrol from '../../../api-types/flowcontrol-v1.ts';
 import type { StoredObject } from '../../../objects.ts';
 
 /** A FlowSchema, which assigns requests to a priority level. */

@@ -1,6 +1,6 @@
 /** FlowSchemas. */
 
-import type * as flowcontrol from 'kubernetes-types/flowcontrol/v1.js';
+import type * as flowcontrol from '../../../api-types/flowcontrol-v1.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import { conditionOf } from '../../conditions.ts';
 import { duplicate, type FieldError, forbidden, invalid, notSupported, required } from '../../field-errors.ts';

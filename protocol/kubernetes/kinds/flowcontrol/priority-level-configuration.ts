@@ -1,6 +1,6 @@
 /** PriorityLevelConfigurations. */
 
-import type * as flowcontrol from 'kubernetes-types/flowcontrol/v1.js';
+import type * as flowcontrol from '../../../api-types/flowcontrol-v1.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import { type FieldError, forbidden, invalid, notSupported, required } from '../../field-errors.ts';
 import { dns1123Subdomain } from '../../names.ts';

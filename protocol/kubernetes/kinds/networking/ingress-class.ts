@@ -1,6 +1,6 @@
 /** IngressClasses. */
 
-import type * as networking from 'kubernetes-types/networking/v1.js';
+import type * as networking from '../../../api-types/networking-v1.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { type FieldError, forbidden, invalid, notSupported, required, tooLong } from '../../field-errors.ts';
 import { dns1123Label, dns1123Subdomain } from '../../names.ts';

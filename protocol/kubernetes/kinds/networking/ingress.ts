@@ -1,6 +1,6 @@
 /** Ingresses, which map hosts and paths to Services. */
 
-import type * as networking from 'kubernetes-types/networking/v1.js';
+import type * as networking from '../../../api-types/networking-v1.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { type FieldError, invalid, notSupported, required } from '../../field-errors.ts';
 import { dns1123Label, dns1123Subdomain, portName, portNumber, wildcardSubdomain } from '../../names.ts';

@@ -1,6 +1,6 @@
 /** IPAddresses, which show the addresses of Services that are in use. */
 
-import type * as networking from 'kubernetes-types/networking/v1.js';
+import type * as networking from '../../../api-types/networking-v1.ts';
 import type { KubernetesObject, Service, StoredObject } from '../../../objects.ts';
 import { type FieldError, required } from '../../field-errors.ts';
 import { dns1123Subdomain } from '../../names.ts';

@@ -1,6 +1,6 @@
 /** NetworkPolicies. */
 
-import type * as networking from 'kubernetes-types/networking/v1.js';
+import type * as networking from '../../../api-types/networking-v1.ts';
 import type { NetworkPolicy } from '../../../objects.ts';
 import { type FieldError, forbidden, invalid, notSupported, required } from '../../field-errors.ts';
 import { dns1123Subdomain, portName, portNumber } from '../../names.ts';

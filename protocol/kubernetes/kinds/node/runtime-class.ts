@@ -1,6 +1,6 @@
 /** RuntimeClasses, which choose the container runtime of a pod. */
 
-import type * as node from 'kubernetes-types/node/v1.js';
+import type * as node from '../../../api-types/node-v1.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { duplicate, type FieldError, required } from '../../field-errors.ts';
 import { dns1123Label, dns1123Subdomain } from '../../names.ts';

@@ -67,11 +67,13 @@ function validateBudget({ spec = {} }: PodDisruptionBudget): FieldError[] {
 }
 
 /** The status of a budget. */
-export type BudgetStatus = NonNullable<PodDisruptionBudget['status']>;
+export type BudgetStatus = NonNullable<PodDisruptionBudget['status']> &
+  Record<'currentHealthy' | 'desiredHealthy' | 'expectedPods' | 'disruptionsAllowed', number>;
 
 /** Returns the status of a budget. A new budget has none, so it allows no disruption. */
-export function budgetStatus({ status }: PodDisruptionBudget): BudgetStatus {
-  return status ?? { currentHealthy: 0, desiredHealthy: 0, expectedPods: 0, disruptionsAllowed: 0 };
+export function budgetStatus({ status = {} }: PodDisruptionBudget): BudgetStatus {
+  const { currentHealthy = 0, desiredHealthy = 0, expectedPods = 0, disruptionsAllowed = 0 } = status;
+  return { ...status, currentHealthy, desiredHealthy, expectedPods, disruptionsAllowed };
 }
 
 /** Returns whether a budget covers a pod. An empty selector covers all pods of the namespace, an absent one none. */

@@ -1,10 +1,10 @@
 /** The requests of a ResourceClaim. */
 
+import type * as resourcev1 from '../../../api-types/resource-v1.ts';
 import { formatType } from '../../cel/cel-type.ts';
 import { formatIssues } from '../../cel/syntax.ts';
 import { type FieldError, invalid, notSupported, required, tooLong } from '../../field-errors.ts';
 import { dns1123Label, dns1123Subdomain } from '../../names.ts';
-import type { resourcev1 } from '../../schema/newer-fields.ts';
 import { byteLength, nameErrors } from '../../validation/fields.ts';
 import { validateDriver } from './device-names.ts';
 import { validateDeviceToleration, validateList, validateSet } from './device-rules.ts';

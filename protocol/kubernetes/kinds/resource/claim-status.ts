@@ -1,8 +1,8 @@
 /** The status of ResourceClaims: the allocated devices, what drivers say about them, and who uses the claim. */
 
+import type * as resourcev1 from '../../../api-types/resource-v1.ts';
 import { type FieldError, forbidden, invalid, notSupported, required, tooLong, tooMany } from '../../field-errors.ts';
 import { dns1123Label } from '../../names.ts';
-import type { resourcev1 } from '../../schema/newer-fields.ts';
 import { validateConditions } from '../../validation/condition-validation.ts';
 import { byteLength, nameErrors, validateImmutableField } from '../../validation/fields.ts';
 import { validateInterfaceAddress } from '../../validation/ip-validation.ts';

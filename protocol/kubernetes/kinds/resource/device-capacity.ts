@@ -1,5 +1,6 @@
 /** The capacities of devices, and the amounts of them that a claim may request from a shared device. */
 
+import type * as resourcev1 from '../../../api-types/resource-v1.ts';
 import { type FieldError, forbidden, invalid, required } from '../../field-errors.ts';
 import {
   addQuantities,
@@ -9,7 +10,6 @@ import {
   type Quantity,
   wholeValue,
 } from '../../quantity.ts';
-import type { resourcev1 } from '../../schema/newer-fields.ts';
 import { validateSet } from './device-rules.ts';
 
 const maxValidValues = 10;

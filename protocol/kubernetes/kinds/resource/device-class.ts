@@ -1,10 +1,10 @@
 /** DeviceClasses. */
 
+import type * as resourcev1 from '../../../api-types/resource-v1.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { type FieldError, invalid } from '../../field-errors.ts';
 import { dns1123Subdomain } from '../../names.ts';
-import type { resourcev1 } from '../../schema/newer-fields.ts';
 import { nameAndAgeTable } from '../../tables/column.ts';
 import { validateMeta } from '../../validation/metadata.ts';
 import { isExtendedResource } from '../../validation/resource-validation.ts';

@@ -1,8 +1,8 @@
 /** The rules that claims and ResourceSlices share: for lists, taints, tolerations, and conditions of binding. */
 
+import type * as resourcev1 from '../../../api-types/resource-v1.ts';
 import { duplicate, type FieldError, invalid, notSupported, required, tooMany } from '../../field-errors.ts';
 import { labelValue, qualifiedName } from '../../names.ts';
-import type { resourcev1 } from '../../schema/newer-fields.ts';
 import { nameErrors } from '../../validation/fields.ts';
 
 const effects = ['NoExecute', 'NoSchedule', 'None'];

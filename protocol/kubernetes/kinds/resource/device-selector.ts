@@ -1,5 +1,6 @@
 /** The selectors of devices: expressions in CEL that read one device. */
 
+import type * as resourcev1 from '../../../api-types/resource-v1.ts';
 import { ownField } from '../../../copy-object.ts';
 import { memoizeByObject } from '../../../memoize.ts';
 import { type CelField, type CelType, dyn, parseType } from '../../cel/cel-type.ts';
@@ -11,7 +12,6 @@ import { versionValue } from '../../cel/functions/semver.ts';
 import { type ExpressionIssue, formatIssues } from '../../cel/syntax.ts';
 import { CelMap, typeNameOf, type Value } from '../../cel/value.ts';
 import { parseQuantity } from '../../quantity.ts';
-import type { resourcev1 } from '../../schema/newer-fields.ts';
 
 const fields = {
   driver: 'string',

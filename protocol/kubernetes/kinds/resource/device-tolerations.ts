@@ -1,6 +1,6 @@
 /** The taints of devices, and the tolerations of requests. */
 
-import type { resourcev1 } from '../../schema/newer-fields.ts';
+import type * as resourcev1 from '../../../api-types/resource-v1.ts';
 
 /** Returns whether a toleration accepts a taint. Without an effect or a key, it accepts any. */
 export function isTolerated(taint: resourcev1.DeviceTaint, toleration: resourcev1.DeviceToleration): boolean {

@@ -1,8 +1,8 @@
 /** ResourceClaimTemplates. */
 
+import type * as resourcev1 from '../../../api-types/resource-v1.ts';
 import type { ObjectMeta, StoredObject } from '../../../objects.ts';
 import { dns1123Subdomain } from '../../names.ts';
-import type { resourcev1 } from '../../schema/newer-fields.ts';
 import { nameAndAgeTable } from '../../tables/column.ts';
 import { validateImmutableField } from '../../validation/fields.ts';
 import { validateMeta, validateTemplateMeta } from '../../validation/metadata.ts';

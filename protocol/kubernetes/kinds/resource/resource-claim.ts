@@ -1,10 +1,10 @@
 /** ResourceClaims, which ask for devices. */
 
+import type * as resourcev1 from '../../../api-types/resource-v1.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { type FieldError, required } from '../../field-errors.ts';
 import { withMeta } from '../../meta.ts';
 import { dns1123Subdomain } from '../../names.ts';
-import type { resourcev1 } from '../../schema/newer-fields.ts';
 import { ageColumn, kindTable, nameColumn, textColumn } from '../../tables/column.ts';
 import { isBeingDeleted, isSet, sizeOf } from '../../tables/fields.ts';
 import { validateImmutableField } from '../../validation/fields.ts';

@@ -1,10 +1,10 @@
 /** ResourceSlices, which list the devices of a node. */
 
+import type * as resourcev1 from '../../../api-types/resource-v1.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { type FieldError, invalid, quoted, required } from '../../field-errors.ts';
 import { withMeta } from '../../meta.ts';
 import { dns1123Subdomain } from '../../names.ts';
-import type { resourcev1 } from '../../schema/newer-fields.ts';
 import { ageColumn, kindTable, nameColumn, textColumn } from '../../tables/column.ts';
 import { fieldsOf, textOf } from '../../tables/fields.ts';
 import { nameErrors, validateImmutableField } from '../../validation/fields.ts';

@@ -1,9 +1,9 @@
 /** The devices in ResourceSlices: their attributes, capacities, taints, counters and nodes. */
 
+import type * as resourcev1 from '../../../api-types/resource-v1.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import { type FieldError, invalid, required, tooLong, tooMany } from '../../field-errors.ts';
 import { dns1123Label, dns1123Subdomain } from '../../names.ts';
-import type { resourcev1 } from '../../schema/newer-fields.ts';
 import { byteLength, nameErrors } from '../../validation/fields.ts';
 import { validateNodeSelector } from '../core/pod/affinity-validation.ts';
 import { validateCapacity } from './device-capacity.ts';

@@ -1,6 +1,6 @@
 /** PriorityClasses. */
 
-import type * as scheduling from 'kubernetes-types/scheduling/v1.js';
+import type * as scheduling from '../../../api-types/scheduling-v1.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { type FieldError, forbidden, invalid } from '../../field-errors.ts';
 import { dns1123Subdomain } from '../../names.ts';

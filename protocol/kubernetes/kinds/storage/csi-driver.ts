@@ -1,6 +1,6 @@
 /** CSIDrivers. */
 
-import type * as storage from 'kubernetes-types/storage/v1.js';
+import type * as storage from '../../../api-types/storage-v1.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import type { JsonObject } from '../../../json-object.ts';
 import type { StoredObject } from '../../../objects.ts';

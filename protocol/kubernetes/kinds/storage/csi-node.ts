@@ -1,6 +1,6 @@
 /** CSINodes. */
 
-import type * as storage from 'kubernetes-types/storage/v1.js';
+import type * as storage from '../../../api-types/storage-v1.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { duplicate, type FieldError, invalid, required } from '../../field-errors.ts';
 import { dns1123Subdomain, qualifiedName } from '../../names.ts';

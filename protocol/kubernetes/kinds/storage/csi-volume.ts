@@ -1,6 +1,6 @@
 /** The volumes of CSI drivers: which driver a volume belongs to, and the names under which others know it. */
 
-import type * as storage from 'kubernetes-types/storage/v1.js';
+import type * as storage from '../../../api-types/storage-v1.ts';
 import { ownField } from '../../../copy-object.ts';
 import type { KubernetesObject, PersistentVolume, StorageClass, StoredObject } from '../../../objects.ts';
 import { localPathProvisioner } from '../core/volume-binding.ts';

@@ -1,6 +1,6 @@
 /** VolumeAttachments. */
 
-import type * as storage from 'kubernetes-types/storage/v1.js';
+import type * as storage from '../../../api-types/storage-v1.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { type FieldError, forbidden, invalid, required, tooLong } from '../../field-errors.ts';
 import { dns1123Subdomain } from '../../names.ts';

@@ -1,6 +1,6 @@
 /** VolumeAttributesClasses. */
 
-import type * as storage from 'kubernetes-types/storage/v1.js';
+import type * as storage from '../../../api-types/storage-v1.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { forbidden } from '../../field-errors.ts';

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it, test } from 'vitest';
 import { generatedFiles, root } from './generated-files.ts';
-import { parseDeclared } from './tables/newer-fields.ts';
 import { smallDocument, writeSmallCheckout } from './testing/small-checkout.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-generate-'));
@@ -72,13 +71,26 @@ it('the messages of OpenAPI documents have their field numbers', () => {
   );
 });
 
-it('types that the installed package lacks are declared', () => {
-  const newer = files.get('protocol/kubernetes/schema/newer-fields.ts') ?? '';
-  expect(newer).toContain("declare module 'kubernetes-types/core/v1.js' {");
-  expect(newer).toMatch(/interface BoatSpec \{\s+doors: Array<Door>;\s+engine\?: Engine;/);
-  expect(newer).toMatch(/export declare namespace harbourv1 \{\s+interface Engine \{/);
-  const declared = 'export interface Boat {\n    readonly status?: A;\n    "x-y": string;\n}\n';
-  expect(parseDeclared(declared).get('Boat')).toEqual(new Set(['status', 'x-y']));
+describe('the TypeScript types', () => {
+  const textOf = (name: string) => files.get(`protocol/api-types/${name}.ts`);
+
+  it('have a file for each stable version, which imports from the others', () => {
+    expect(textOf('core-v1')).toContain("import type { Quantity } from './apimachinery.ts';");
+    expect(textOf('harbour-v1')).toMatch(
+      /interface Engine \{\s+apiVersion\?: 'harbour.k8s.io\/v1';\s+kind\?: 'Engine';/,
+    );
+    expect(textOf('harbour-v1beta1')).toBeUndefined();
+  });
+
+  it('say which fields are required', () => {
+    expect(textOf('core-v1')).toMatch(/interface BoatSpec \{\s+doors: Door\[\];\s+engine\?: Engine;/);
+  });
+
+  it('have the descriptions as comments, which no text can end', () => {
+    expect(textOf('core-v1')).toContain(
+      '  /**\n   * The sail, or *\\/*.\n   *\n   * It may be absent.\n   */\n  sail?: string;',
+    );
+  });
 });
 
 describe('the document', () => {

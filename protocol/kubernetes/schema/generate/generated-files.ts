@@ -9,9 +9,9 @@ import { apiModel } from './tables/api-model.ts';
 import { enumTable } from './tables/enum-table.ts';
 import { fieldTable } from './tables/field-table.ts';
 import { messageTable } from './tables/message-table.ts';
-import { newerFieldDeclarations } from './tables/newer-fields.ts';
 import { openApiMessageTable } from './tables/openapi-messages.ts';
 import { resourceTable } from './tables/resource-table.ts';
+import { typeDeclarations } from './tables/type-declarations.ts';
 import { valueFieldTable } from './tables/value-fields.ts';
 
 /** The root folder of this project. */
@@ -26,24 +26,28 @@ export function generatedFiles(document: string, checkout = checkoutAround(docum
   const texts = new Map([
     ['protocol/kubernetes/schema/resources.ts', resourceTable(checkout)],
     ['protocol/kubernetes/schema/openapi-fields.ts', fieldTable(api)],
-    ['protocol/kubernetes/schema/newer-fields.ts', newerFieldDeclarations(api)],
     ['protocol/kubernetes/schema/protobuf-messages.ts', messageTable(api)],
     ['protocol/kubernetes/schema/enums.ts', enumTable(api)],
     ['protocol/kubernetes/schema/openapi-messages.ts', openApiMessageTable(checkout)],
     ['protocol/kubernetes/schema/value-fields.ts', valueFieldTable(api)],
+    ...typeDeclarations(api.schemas),
   ]);
   return new Map([...texts].map(([path, text]) => [path, format(path, text)]));
 }
 
-/** Formats a source text as the linter wants it. */
+/** Formats a source text and sorts its imports, as the linter wants it. */
 function format(path: string, text: string): string {
   const biome = join(root, 'node_modules', '.bin', 'biome');
-  const { status, stdout, stderr } = spawnSync(biome, ['format', `--stdin-file-path=${path}`], {
-    cwd: root,
-    input: text,
-    encoding: 'utf8',
-    maxBuffer: 1 << 26,
-  });
+  const { status, stdout, stderr } = spawnSync(
+    biome,
+    ['check', '--write', '--linter-enabled=false', `--stdin-file-path=${path}`],
+    {
+      cwd: root,
+      input: text,
+      encoding: 'utf8',
+      maxBuffer: 1 << 26,
+    },
+  );
   if (status === 0) return stdout;
   throw new GenerateError(`biome cannot format ${path}; run npm install first. It says: ${stderr}`);
 }

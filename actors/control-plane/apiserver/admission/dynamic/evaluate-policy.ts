@@ -1,6 +1,6 @@
 /** The evaluation of a ValidatingAdmissionPolicy with one set of parameters (apiserver's `validating/validator.go`). */
 
-import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
+import type * as admission from '../../../../../protocol/api-types/admissionregistration-v1.ts';
 import { EvaluationError } from '../../../../../protocol/kubernetes/cel/evaluation-error.ts';
 import type { Value } from '../../../../../protocol/kubernetes/cel/value.ts';
 import {

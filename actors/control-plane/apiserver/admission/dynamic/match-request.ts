@@ -2,7 +2,7 @@
  * Whether a webhook or policy applies to a request: its rules and selectors (apiserver's `predicates` and `matching`).
  */
 
-import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
+import type * as admission from '../../../../../protocol/api-types/admissionregistration-v1.ts';
 import type { ResourceKind } from '../../../../../protocol/kubernetes/resources.ts';
 import {
   isEverything,

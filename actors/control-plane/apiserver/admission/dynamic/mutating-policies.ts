@@ -1,6 +1,6 @@
 /** The plugin MutatingAdmissionPolicy: changes in CEL, without a webhook (apiserver's `plugin/policy/mutating`). */
 
-import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
+import type * as admission from '../../../../../protocol/api-types/admissionregistration-v1.ts';
 import { deepEqual } from '../../../../../protocol/deep-equal.ts';
 import { isJsonObject } from '../../../../../protocol/json-object.ts';
 import { mergeApplied } from '../../../../../protocol/kubernetes/apply/merge.ts';

@@ -1,6 +1,6 @@
 /** The bindings and parameters of admission policies (apiserver's `plugin/policy/generic`). */
 
-import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
+import type * as admission from '../../../../../protocol/api-types/admissionregistration-v1.ts';
 import { findKind, groupResource, type ResourceKind } from '../../../../../protocol/kubernetes/resources.ts';
 import {
   matchesLabels,

@@ -2,7 +2,7 @@
  * The webhooks of all configurations, in the order in which they are called (apiserver's `admission/configuration`).
  */
 
-import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
+import type * as admission from '../../../../../protocol/api-types/admissionregistration-v1.ts';
 import { policyVariables } from '../../../../../protocol/kubernetes/kinds/admissionregistration/admission-policy-expressions.ts';
 import type { ResourceKind } from '../../../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../../../../protocol/objects.ts';

@@ -1,6 +1,6 @@
 /** The validation of the spec of Jobs. */
 
-import type * as batch from 'kubernetes-types/batch/v1.js';
+import type * as batch from '../../../../api-types/batch-v1.ts';
 import {
   duplicate,
   type FieldError,

@@ -1,6 +1,6 @@
 /** The validation of the status of Jobs. */
 
-import type * as batch from 'kubernetes-types/batch/v1.js';
+import type * as batch from '../../../../api-types/batch-v1.ts';
 import type { Job } from '../../../../objects.ts';
 import { fromRfc3339 } from '../../../../time.ts';
 import { hasCondition } from '../../../conditions.ts';

@@ -1,7 +1,7 @@
 /** The defaults and the validation of Jobs. */
 
-import type * as batch from 'kubernetes-types/batch/v1.js';
 import { describe, expect, it } from 'vitest';
+import type * as batch from '../../../../api-types/batch-v1.ts';
 import type { Job } from '../../../../objects.ts';
 import { formatFieldError } from '../../../field-errors.ts';
 import { jobKind } from './job.ts';

@@ -1,6 +1,6 @@
 /** Jobs. */
 
-import type * as batch from 'kubernetes-types/batch/v1.js';
+import type * as batch from '../../../../api-types/batch-v1.ts';
 import { copyWith } from '../../../../copy-object.ts';
 import { deepEqual } from '../../../../deep-equal.ts';
 import type { Container, Job, PodSpec, PodTemplateSpec } from '../../../../objects.ts';

@@ -1,6 +1,6 @@
 /** The validation of pod scheduling constraints: node affinity, pod affinity and topology spread. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import { duplicate, type FieldError, invalid, notSupported, required } from '../../../field-errors.ts';
 import { dns1123Label, dns1123Subdomain, labelValue, qualifiedName } from '../../../names.ts';
 import { nameErrors } from '../../../validation/fields.ts';

@@ -1,6 +1,6 @@
 /** The validation of a pod's app containers, init containers and ephemeral containers. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import type { PodSpec } from '../../../../objects.ts';
 import {
   duplicate,

@@ -1,6 +1,6 @@
 /** The warnings about the containers of a pod: amounts of bytes, variables and ports. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import type { PodSpec } from '../../../../objects.ts';
 import { fractionWarnings } from '../../../validation/warnings.ts';
 

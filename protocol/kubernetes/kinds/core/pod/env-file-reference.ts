@@ -1,6 +1,6 @@
 /** The validation of environment variables that a container reads from a file of an emptyDir volume. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import type { PodSpec } from '../../../../objects.ts';
 import { type FieldError, invalid, notFound, required } from '../../../field-errors.ts';
 import { dns1123Label, envVarName } from '../../../names.ts';

@@ -1,6 +1,6 @@
 /** The validation of a container's environment variables and their sources. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import { type FieldError, invalid, notSupported, required } from '../../../field-errors.ts';
 import { configMapKey, dns1123Subdomain, envVarName, qualifiedName } from '../../../names.ts';
 import { canonicalQuantity } from '../../../quantity.ts';

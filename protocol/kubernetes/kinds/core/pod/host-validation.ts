@@ -1,6 +1,6 @@
 /** The validation of what a pod shares with its node, and of the fields that its operating system knows. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import type { PodSpec } from '../../../../objects.ts';
 import { type FieldError, forbidden, notSupported, required } from '../../../field-errors.ts';
 

@@ -1,6 +1,6 @@
 /** The validation of the devices that a pod claims, and of its containers' references to these claims. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import { ownField } from '../../../../copy-object.ts';
 import type { Pod } from '../../../../objects.ts';
 import { duplicate, type FieldError, invalid, notFound, required } from '../../../field-errors.ts';

@@ -1,6 +1,6 @@
 /** The defaults of a pod, as Kubernetes's core/v1 defaulting sets them. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import { memoizeByObject } from '../../../../memoize.ts';
 import type { Pod, PodSpec, PodTemplateSpec } from '../../../../objects.ts';
 import { fillMissing, fillZeros, mapEach, mapField } from '../../fill-fields.ts';

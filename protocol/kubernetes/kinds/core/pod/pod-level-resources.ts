@@ -1,6 +1,6 @@
 /** The resources of a whole pod (`spec.resources`), which its containers share. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import { ownField } from '../../../../copy-object.ts';
 import type { PodSpec } from '../../../../objects.ts';
 import { type FieldError, forbidden, invalid, notSupported } from '../../../field-errors.ts';

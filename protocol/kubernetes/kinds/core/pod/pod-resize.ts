@@ -1,6 +1,6 @@
 /** The subresource pods/resize, which changes the CPU and memory of a pod's containers. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import { copyWith, ownField } from '../../../../copy-object.ts';
 import { deepEqual } from '../../../../deep-equal.ts';
 import type { Pod } from '../../../../objects.ts';

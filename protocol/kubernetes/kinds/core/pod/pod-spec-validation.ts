@@ -1,6 +1,6 @@
 /** The validation of a pod spec, in a pod or in a template. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import type { PodSpec, PodTemplateSpec } from '../../../../objects.ts';
 import { duplicate, type FieldError, forbidden, invalid, required, tooLong } from '../../../field-errors.ts';
 import { dns1123Label, dns1123Subdomain, dnsSearchDomain, qualifiedName, rangeMessage } from '../../../names.ts';

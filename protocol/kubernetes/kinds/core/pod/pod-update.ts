@@ -1,6 +1,6 @@
 /** The validation of pod updates. Very little of a pod's spec may change. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import { deepEqual } from '../../../../deep-equal.ts';
 import type { Pod, PodSpec, Toleration } from '../../../../objects.ts';
 import { type FieldError, forbidden, invalid, required } from '../../../field-errors.ts';

@@ -1,6 +1,6 @@
 /** The warnings for those who write pods with deprecated fields. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import type { KubernetesObject, Pod, PodSpec, PodTemplateSpec } from '../../../../objects.ts';
 import { kwokKeyWarnings } from '../../../kwok.ts';
 import { dns1123Label } from '../../../names.ts';

@@ -1,6 +1,6 @@
 /** The validation of a container's probes and lifecycle hooks. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import { type FieldError, forbidden, invalid, notSupported, required } from '../../../field-errors.ts';
 import { httpHeaderName, portName, portNumber } from '../../../names.ts';
 import { nameErrors, validateNonNegative } from '../../../validation/fields.ts';

@@ -1,6 +1,6 @@
 /** The validation of security contexts of pods and containers. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import type { PodSpec } from '../../../../objects.ts';
 import { duplicate, type FieldError, invalid, notSupported, required } from '../../../field-errors.ts';
 import { rangeMessage } from '../../../names.ts';

@@ -1,6 +1,6 @@
 /** The defaults of volumes, and of the images that they and containers name. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import { fillAbsent, fillMissing, mapEach, mapField } from '../../fill-fields.ts';
 
 /** The default mode of files, 0644: all users may read, only the owner may write. */

@@ -1,6 +1,6 @@
 /** The validation of a container's volume mounts and block devices. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import type { PodSpec } from '../../../../objects.ts';
 import { type FieldError, forbidden, invalid, notFound, notSupported, required } from '../../../field-errors.ts';
 

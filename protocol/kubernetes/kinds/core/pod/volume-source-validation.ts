@@ -1,6 +1,6 @@
 /** The validation of the storage that pods and PersistentVolumes share: disks and file systems outside the cluster. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import { type FieldError, invalid, notSupported, required } from '../../../field-errors.ts';
 import { dns1123Label, dns1123Subdomain, type NameRule, rangeMessage } from '../../../names.ts';
 import { nameErrors, validateDriverName } from '../../../validation/fields.ts';

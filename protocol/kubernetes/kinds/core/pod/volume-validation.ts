@@ -1,6 +1,6 @@
 /** The validation of a pod's volumes. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import type { ObjectMeta } from '../../../../objects.ts';
 import { duplicate, type FieldError, forbidden, invalid, required } from '../../../field-errors.ts';
 import { dns1123Label } from '../../../names.ts';

@@ -1,6 +1,6 @@
 /** The validation of the security options that only containers on Windows have. */
 
-import type * as core from 'kubernetes-types/core/v1.js';
+import type * as core from '../../../../api-types/core-v1.ts';
 import { type FieldError, invalid } from '../../../field-errors.ts';
 import { dns1123Subdomain } from '../../../names.ts';
 import { byteLength, nameErrors } from '../../../validation/fields.ts';

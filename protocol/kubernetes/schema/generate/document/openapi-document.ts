@@ -7,6 +7,7 @@ import { GenerateError } from './generate-error.ts';
 /** A schema in the document: a type, one of its fields, or what a list or map holds. */
 export interface DocumentSchema {
   readonly $ref?: string;
+  readonly description?: string;
   readonly type?: string;
   readonly format?: string;
   readonly properties?: Readonly<Record<string, DocumentSchema>>;

@@ -31,7 +31,7 @@ const boatSpec = {
     engine: ref('io.k8s.api.core.v1.Engine'),
     weight: ref('io.k8s.apimachinery.pkg.api.resource.Quantity'),
     labels: { type: 'object', additionalProperties: text, 'x-kubernetes-map-type': 'atomic' },
-    sail: text,
+    sail: { ...text, description: 'The sail, or */*.\n\nIt may be absent.' },
   },
 };
 

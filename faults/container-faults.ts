@@ -2,7 +2,7 @@
 
 import type { Engine } from '../engine/engine.ts';
 import { unchangedProgramOf } from '../protocol/container-program.ts';
-import { type ContainerInput, type HollowKill, type KillArm, killedAfterCall } from '../protocol/messages/container.ts';
+import type { ContainerInput, HollowKill, KillArm } from '../protocol/messages/container.ts';
 import type { PodInput } from '../protocol/messages/pod-worker.ts';
 import type { Pod } from '../protocol/objects.ts';
 import { childAddress, nodeAddress, podAddress, podOf } from '../protocol/subjects.ts';
@@ -85,7 +85,7 @@ export function armKill(context: FaultContext, target: PodTarget, afterFileCalls
 export function countKills(context: FaultContext, target: PodTarget): ImpactCounter {
   const containers = matchPods(context, target).flatMap(({ meant }) => meant);
   const { count } = countImpact(context.engine, (note) => ({
-    logged: (address, _, message) => message === killedAfterCall && containers.includes(address) && note(),
+    reported: (address, { type }) => type === 'container.killed-after-call' && containers.includes(address) && note(),
   }));
   return { count: () => Math.min(count(), containers.length) };
 }

@@ -2,6 +2,7 @@
 
 import type { AnyStateMachine, ContextFrom, EventFromLogic, StateValue } from 'xstate';
 import { isUnbound } from './declare-names.ts';
+import type { Evidence } from './evidence.ts';
 import type { Repetitions } from './fast-forward.ts';
 import type { Message, SendOptions } from './message.ts';
 import type { Processor } from './processor.ts';
@@ -209,6 +210,8 @@ export interface Self<Memory = unknown, in Note = never, Context = unknown> {
   readonly disk: Disk<Note>;
   readonly processor: Processor<Note>;
   log(level: LogLevel, message: string, fields?: Record<string, unknown>): void;
+  /** Reports evidence to whoever records or judges the run. It changes nothing in the run. */
+  report(evidence: Evidence): void;
 }
 
 /** What an actor has outside the run. It may be released more than once. */

@@ -1,7 +1,5 @@
 /** What a run does not simulate: the names of its assumptions, and how an actor reports one while it runs. */
 
-import type { Self } from './actor.ts';
-
 /** The names by which stories accept assumptions, the most consequential first. `docs/concepts/assumptions.md` explains each. */
 export const assumptionNames = [
   'programs',
@@ -62,13 +60,16 @@ export interface Omission {
   readonly isUsual?: true;
 }
 
-/** The message of the log lines that report omissions. */
-export const omissionMessage = 'not simulated';
+/** The evidence of an omission. */
+export interface OmissionFound {
+  readonly type: 'omission.found';
+  readonly omission: Omission;
+}
 
 /** What a kubelet logs with the address of the container. Only the run knows whether that is because of a pause. */
 export const tcpProbeTimeoutMessage = 'a TCP probe has timed out';
 
 /** Reports an omission that only shows while an actor runs. It changes nothing in the run. */
-export function reportOmission(self: Pick<Self, 'log'>, omission: Omission): void {
-  self.log('debug', omissionMessage, { omission });
+export function reportOmission(self: { report(evidence: OmissionFound): void }, omission: Omission): void {
+  self.report({ type: 'omission.found', omission });
 }

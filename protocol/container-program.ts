@@ -304,42 +304,6 @@ export function unchangedProgramOf({ go, node }: ContainerProgram): string | und
   return go ?? node;
 }
 
-/** The message of the actor's log lines that repeat what a user's program logs. They have `pod`, `stream` and `text`. */
-export const programLogged = 'program logged';
-
-/** The message of the actor's log line about a panic in Go, or an exception in TypeScript. Its fields are a `ProgramPanic`. */
-export const programPanicked = 'program panicked';
-
-export type ProgramPanic = {
-  readonly pod: string;
-  /** The first line: `panic: assignment to entry in nil map`. */
-  readonly text: string;
-  /** The calls that led to it, the innermost first: `main.start (main.go:48)`. */
-  readonly stack: readonly string[];
-  /** Set for a failed assertion, after which the program goes on. */
-  readonly isAssertion?: true;
-  /** Set if it is the error of a call to the disk that has failed in this process. */
-  readonly isDiskError?: true;
-  /** The files whose damage it could be about. */
-  readonly files?: readonly PanicFile[];
-  /** How long the process had run. */
-  readonly ageMs: number;
-};
-
-/** The message of the log lines by which a process tells of the servers that it awaits at its start. */
-export const serverAwaited = 'server awaited';
-
-export type AwaitedServerNote = {
-  readonly pod: string;
-  /** A name that it looks up, or the number of a port. */
-  readonly server: string | number;
-  /** Whether it has reached the server, or has asked for it on behalf of a client. */
-  readonly isOver: boolean;
-};
-
-/** A file of a volume, and how long the process had run when it last read that. */
-export type PanicFile = { readonly path: string; readonly readAtMs: number };
-
 /** The pod label that names a list of programs. Each new pod with the label gets the next program of the list. */
 export const programListLabel = 'troupe/programs';
 /** The scheduling gate that keeps such a pod from being scheduled until it has its program. */

@@ -1,8 +1,5 @@
 /** The assertions of the Antithesis SDK in a user's program, and which of them runs have reached. */
 
-/** The message of the actor's log line about some assertions. Its field `assertions` has them. */
-export const programAsserted = 'program has assertions';
-
 export const assertionKinds = ['Sometimes', 'Reachable', 'Always', 'AlwaysOrUnreachable', 'Unreachable'] as const;
 
 export interface ProgramAssertion {

@@ -1,8 +1,5 @@
 /** The XState machines inside a user's program, as its container reports them. */
 
-/** The message of the container's log line about a step of such a machine. Its fields are a `StatechartStep`. */
-export const statechartStepped = 'a statechart of the program has stepped';
-
 /** One step of an actor inside a program. */
 export interface StatechartStep {
   /** The IDs of its ancestors and its own, with slashes. Roots of the same machine are numbered: `order`, `order#2`. */

@@ -27,6 +27,7 @@ export class EventRecorder implements Recorder {
   declare readonly spawned?: NonNullable<Recorder['spawned']>;
   declare readonly ended?: NonNullable<Recorder['ended']>;
   declare readonly logged?: NonNullable<Recorder['logged']>;
+  declare readonly reported?: NonNullable<Recorder['reported']>;
   declare readonly stepped?: NonNullable<Recorder['stepped']>;
   declare readonly diskWritten?: NonNullable<Recorder['diskWritten']>;
   readonly #blocks: RecordWriter;
@@ -127,6 +128,7 @@ export class EventRecorder implements Recorder {
       clocksSet: (machine, clocks, atMs) => this.#rare('clocks.set', [clocks], atMs, machine),
       logged: (address, level, message, fields, atMs) =>
         this.#rare('line.logged', [level, message, fields], atMs, address),
+      reported: (address, evidence, atMs) => this.#rare('evidence.reported', [evidence], atMs, address),
     };
   }
 

@@ -22,6 +22,7 @@ const rareFields: Readonly<Record<RareKind, readonly [addresses: readonly string
   'clocks.set': [['address'], ['clocks']],
   'actor.saved': [['address'], ['state']],
   'line.logged': [['address'], ['level', 'message', 'fields']],
+  'evidence.reported': [['address'], ['evidence']],
   'fault.told': [[], ['fault']],
   'host.begun': [[], ['about']],
   'host.ended': [[], ['why']],

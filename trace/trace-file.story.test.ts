@@ -173,9 +173,9 @@ describe('a damaged trace', () => {
 
   test('is refused with the fix when its format is unknown', () => {
     const bytes = record(twelve, 4);
-    encodePreamble(7).copy(bytes);
+    encodePreamble(8).copy(bytes);
     expect(() => read(bytes)).toThrow(
-      /run\.troupe is a trace in format 7; this version of Troupe reads formats 3 to 6/,
+      /run\.troupe is a trace in format 8; this version of Troupe reads formats 3 to 7/,
     );
     expect(() => read(Buffer.from('kind: Pod\n'.repeat(9)))).toThrow(/is not a trace/);
     expect(() => new TraceReader(join(folder, 'nothing'))).toThrow(/does not exist/);

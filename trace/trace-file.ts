@@ -10,7 +10,6 @@ import { type BlockHead, encodeBlock } from './format/frame.ts';
 import type { TraceHeader } from './format/header.ts';
 import { encodeHeader } from './format/header-block.ts';
 import { encodeIndex } from './format/index-block.ts';
-import { addonsVersion, formatVersion } from './format/layout.ts';
 import { encodePreamble, encodeTrailer } from './format/preamble.ts';
 import { IndexBuilder } from './format/trace-index.ts';
 
@@ -39,7 +38,7 @@ export class TraceFile {
     this.#reserve = reserve;
     this.#file = openOutput(path, outputKinds.trace, 'anew');
     try {
-      this.#write(encodePreamble(header.cluster?.addons?.length ? addonsVersion : formatVersion));
+      this.#write(encodePreamble());
       const { epochMs } = header;
       this.#block({ kind: 'header', records: 0, fromMs: epochMs, toMs: epochMs }, encodeHeader(header));
     } catch (error) {

@@ -13,7 +13,7 @@ import type { Search } from '../../lab/runs/explore/search.ts';
 import type { SearchWarnings } from '../../lab/runs/explore/search-warnings.ts';
 import type { ProgramHistory } from '../../lab/runs/trial/program-histories.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
-import type { ProgramPanic } from '../../protocol/container-program.ts';
+import type { ProgramPanic } from '../../protocol/evidence.ts';
 import { describeLoss } from '../../protocol/files/power-cut.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
 import { mergeAssertions, type ProgramAssertion } from '../../protocol/program-assertions.ts';

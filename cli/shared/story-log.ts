@@ -22,6 +22,7 @@ export class StoryLog implements RunObserver {
     this.#run = run;
     return {
       logged: (...line) => run.logged(...line),
+      reported: (...evidence) => run.reported(...evidence),
       sent: (...message) => run.sent(...message),
       faultReported: (what, _atMs, boundary) => {
         if (boundary?.is === 'end') run.write(`fault ends: ${what}`);

@@ -3,6 +3,7 @@
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import { messageId } from '../../protocol/message.ts';
 import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
+import { lineOfEvidence } from '../../protocol/words/evidence-words.ts';
 import { shortValue } from './short-value.ts';
 
 /** The verb of each kind of record, for a column of its own. */
@@ -18,6 +19,7 @@ const verbs: Readonly<Record<TraceRecord['what'], string>> = {
   'actor.ended': 'ended',
   'disk.written': 'wrote',
   'line.logged': 'logged',
+  'evidence.reported': 'reported',
   'fault.told': 'fault',
   'host.begun': 'begins',
   'host.ended': 'ends',
@@ -63,6 +65,8 @@ export function recordData(record: TraceRecord): unknown {
       return record.state;
     case 'line.logged':
       return record.fields;
+    case 'evidence.reported':
+      return lineOfEvidence(record.evidence).fields;
     case 'input.entered':
       return (record.input as RecordedInput).deed.args;
     case 'run.marked':
@@ -99,6 +103,8 @@ export function describeRecord(record: TraceRecord): string {
       return record.address;
     case 'line.logged':
       return `${record.address}  ${record.level} ${record.message}`;
+    case 'evidence.reported':
+      return `${record.address}  ${record.evidence.type}`;
     default:
       return describeRunRecord(record);
   }

@@ -5,11 +5,11 @@ import type { AppContainerState } from '../../actors/node/container/app/state.ts
 import type { Engine } from '../../engine/engine.ts';
 import { describeState } from '../../engine/statechart/state-name.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
+import type { StatechartStepped } from '../../protocol/evidence.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Message } from '../../protocol/message.ts';
 import { addToSet } from '../../protocol/multimap.ts';
 import type { ActorCourse, ObservedActor, ObservedStep } from '../../protocol/observed-actor.ts';
-import { type StatechartStep, statechartStepped } from '../../protocol/program-statecharts.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { ValueMirror } from '../../runtimes/node/statecharts/value-mirror.ts';
 
@@ -116,8 +116,8 @@ export class ObservedActors {
         for (const name of actor.names) onStep(name);
       },
       ended: ({ address }) => running.has(address) && end(address),
-      logged: (address, _level, message, fields, atMs) => {
-        if (message === statechartStepped) this.#handleInnerStep(address, fields as never, atMs, onStep);
+      reported: (address, evidence, atMs) => {
+        if (evidence.type === 'statechart.stepped') this.#handleInnerStep(address, evidence, atMs, onStep);
       },
     });
   }
@@ -142,12 +142,7 @@ export class ObservedActors {
     for (const name of names) this.seen.add(name);
   }
 
-  #handleInnerStep(
-    container: string,
-    step: StatechartStep & { readonly pod: string },
-    atMs: number,
-    onStep: (machine: string) => void,
-  ): void {
+  #handleInnerStep(container: string, step: StatechartStepped, atMs: number, onStep: (machine: string) => void): void {
     const actors = getOrCreate(this.running, container, () => new Map<string, Followed>());
     const { pod, actor: name, machine, status } = step;
     const known = actors.get(name) ?? { address: `${pod}/${name}`, actor: container, names: [machine], changes: [] };

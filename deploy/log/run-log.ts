@@ -4,10 +4,12 @@ import { type ActorFailure, describeFailure } from '../../engine/core/actor-fail
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { LogLevel } from '../../protocol/actor.ts';
+import type { Evidence } from '../../protocol/evidence.ts';
 import { createdEvent } from '../../protocol/kubernetes/kinds/events/event-v1.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectCreate } from '../../protocol/messages/api.ts';
 import type { KubernetesEvent } from '../../protocol/objects.ts';
+import { lineOfEvidence } from '../../protocol/words/evidence-words.ts';
 import { describeFields, nameActor } from './actor-names.ts';
 import type { Log } from './log.ts';
 
@@ -52,6 +54,11 @@ export class RunLog implements Recorder {
       actor: address,
       ...this.#timesOf(atMs),
     });
+  }
+
+  reported(address: string, evidence: Evidence, atMs: number): void {
+    const { level, message, fields } = lineOfEvidence(evidence);
+    this.logged(address, level, message, fields, atMs);
   }
 
   sent(message: Message, atMs: number): void {

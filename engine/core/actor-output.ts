@@ -1,6 +1,7 @@
 /** The observable outputs of an actor, in the terms of a trace. */
 
 import type { LogLevel } from '../../protocol/actor.ts';
+import type { Evidence } from '../../protocol/evidence.ts';
 import type { StateValue } from '../statechart/chart.ts';
 import type { EnvelopeRole } from './envelope.ts';
 
@@ -27,6 +28,7 @@ export type ActorOutput =
       readonly message: string;
       readonly fields: Record<string, unknown> | undefined;
     }
+  | { readonly what: 'evidence.reported'; readonly evidence: Evidence }
   | {
       readonly what: 'disk.written';
       readonly operation: string;

@@ -1,6 +1,7 @@
 /** The recorder: hooks that observe everything in a run. They cost nothing when there is no recorder. */
 
 import type { ActorDefinition, LogLevel, StopReason } from '../../protocol/actor.ts';
+import type { Evidence } from '../../protocol/evidence.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { StateValue } from '../statechart/chart.ts';
 import type { RecordedInput } from './engine-input.ts';
@@ -87,6 +88,7 @@ export interface Recorder {
     fields: Record<string, unknown> | undefined,
     atMs: number,
   ): void;
+  reported?(address: string, evidence: Evidence, atMs: number): void;
   /**
    * Describes a fault that begins or ends, a machine that is switched off or on, or a crash; `band` is set for a
    * lasting fault.
@@ -108,6 +110,7 @@ const hooks = [
   'diskFound',
   'clocksSet',
   'logged',
+  'reported',
   'faultReported',
 ] as const satisfies readonly (keyof Recorder)[];
 

@@ -11,6 +11,7 @@ import type {
   SpawnOptions,
   StreamKey,
 } from '../../protocol/actor.ts';
+import type { Evidence } from '../../protocol/evidence.ts';
 import { deepFreeze } from '../../protocol/freeze.ts';
 import type { Message, SendOptions } from '../../protocol/message.ts';
 import type { Processor, ProcessorGroup, ProcessorWork } from '../../protocol/processor.ts';
@@ -194,6 +195,10 @@ class ActorSelf extends ActorInstance implements Self<unknown, unknown> {
 
   log(level: LogLevel, message: string, fields?: Record<string, unknown>): void {
     this.core.recorder?.logged?.(this.address, level, message, fields, this.core.nowMs);
+  }
+
+  report(evidence: Evidence): void {
+    this.core.recorder?.reported?.(this.address, evidence, this.core.nowMs);
   }
 }
 

@@ -17,6 +17,7 @@ import type {
   SpawnOptions,
   StreamKey,
 } from '../../protocol/actor.ts';
+import type { Evidence } from '../../protocol/evidence.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { RecordedMessage } from '../../protocol/trace/records.ts';
 import { streamCancel, streamEnd } from '../bus/stream-control.ts';
@@ -64,11 +65,7 @@ export interface IsolatedActorOptions {
   readonly isLiving?: ((address: string) => boolean) | undefined;
 }
 
-interface IsolatedTimer {
-  readonly event: AnyEvent;
-  /** ms since the Unix epoch on the engine's clock. */
-  readonly dueMs: number;
-}
+type IsolatedTimer = Omit<SavedActor['timers'][number], 'name'>;
 
 /** An actor that runs without an engine, one input at a time. */
 export class IsolatedActor implements ChartInstance, Self<unknown, unknown> {
@@ -346,6 +343,10 @@ export class IsolatedActor implements ChartInstance, Self<unknown, unknown> {
 
   log(level: LogLevel, message: string, fields?: Record<string, unknown>): void {
     this.outputs.push({ what: 'line.logged', level, message, fields });
+  }
+
+  report(evidence: Evidence): void {
+    this.outputs.push({ what: 'evidence.reported', evidence });
   }
 
   #recordSent(role: EnvelopeRole, to: string, type: string, body: unknown, request = 0, stream = 0): void {

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readAddonModule } from '../../cluster/addons/load-addons.ts';
-import { killedAfterCall } from '../../protocol/messages/container.ts';
+import type { Evidence } from '../../protocol/evidence.ts';
 import { statusOf } from '../api-errors.ts';
 import { componentTableOf } from '../component-table.ts';
 import * as inBrowsers from '../no-addon-faults.ts';
@@ -139,12 +139,14 @@ test('a kill after file calls waits for a container that is down, and each kille
   host.engine.restart(main);
   host.engine.inject(proxy, 'thing.said', undefined);
   expect(host.takeHeard(main)).toEqual([['kill.arm', { afterFileCalls: 3 }]]);
-  const countAfter = (address: string, message: string) => {
-    host.engine.selfOf(address).log('info', message);
+  const killed: Evidence = { type: 'container.killed-after-call', pod: 'db', container: 'main', call: 'fsync /data' };
+  const printed: Evidence = { type: 'program.logged', pod: 'db', stream: 'stdout', text: 'started' };
+  const countAfter = (address: string, evidence: Evidence) => {
+    host.engine.selfOf(address).report(evidence);
     return counter?.count();
   };
-  expect([countAfter(proxy, killedAfterCall), countAfter(main, 'started')]).toEqual([0, 0]);
-  expect([countAfter(main, killedAfterCall), countAfter(main, killedAfterCall)]).toEqual([1, 1]);
+  expect([countAfter(proxy, killed), countAfter(main, printed)]).toEqual([0, 0]);
+  expect([countAfter(main, killed), countAfter(main, killed)]).toEqual([1, 1]);
 });
 
 test.each([

@@ -1,7 +1,7 @@
 /** The sentence of an event. It continues the name of the actor that acts. */
 
 import { isBetweenOwnActors } from '../../cluster/addons/addon-at.ts';
-import { type StatechartStep, statechartStepped } from '../../protocol/program-statecharts.ts';
+import type { StatechartStep } from '../../protocol/program-statecharts.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { decodeDrop } from '../../protocol/trace/drop-reasons.ts';
 import { phraseOfWait } from '../../protocol/words/actor-words.ts';
@@ -45,7 +45,10 @@ export function withNames(sentence: string, { name, from, to }: RunEvent, places
     .replace("the pod's sandbox", `the sandbox of ${pod}`);
 }
 
-function describeAct({ is, from, to, name, topic, message, fields, write }: RunEvent, own?: AddonWords): string {
+function describeAct(
+  { is, from, to, name, topic, message, fields, evidence, write }: RunEvent,
+  own?: AddonWords,
+): string {
   if (message !== undefined) {
     if (isBetweenOwnActors(own?.modules, from, to))
       return phraseInOwnWords(name, message.body, nameOfTopic(topic), own);
@@ -59,7 +62,7 @@ function describeAct({ is, from, to, name, topic, message, fields, write }: RunE
   if (is === 'timer') return `no longer ${phraseOfWait(to, name, { own })}`;
   if (is === 'spawn') return from === to ? 'starts' : 'starts a worker or a process';
   if (is !== 'log') return `${is === 'crash' ? 'crashes' : 'ends'}${topic && `: ${topic}`}`;
-  if (topic === statechartStepped) return describeStep(fields as StatechartStep);
+  if (evidence?.type === 'statechart.stepped') return describeStep(evidence);
   const { term } = Object(fields);
   return `logs "${topic}"${term === undefined ? '' : ` in term ${term}`}`;
 }

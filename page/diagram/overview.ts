@@ -1,6 +1,5 @@
 /** Chooses the steps among the events of a subject: what somebody would mention who explains it. The rest is folded. */
 
-import { statechartStepped } from '../../protocol/program-statecharts.ts';
 import { isWrite } from '../../protocol/text/api-writes.ts';
 import { decodeDrop, dropReasons } from '../../protocol/trace/drop-reasons.ts';
 import { isFaultMessage, isStepMessage } from '../../protocol/words/message-words.ts';
@@ -43,11 +42,11 @@ export function chooseOverview(all: readonly RunEvent[], found: SubjectEvents): 
 }
 
 function isStep(event: RunEvent, subject: DiagramSubject): boolean {
-  const { is, name, from, to, topic, fields, isRepeat, why } = event;
+  const { is, name, from, to, topic, fields, evidence, isRepeat, why } = event;
   if (is === 'crash') return !/\.pod\.[^.]+(\.pause|\.worker\.[^.]+)?$/.test(to);
   if (is === 'spawn') return from === to && !to.includes('.pod.');
   // The machines that a program makes for each request would hide all else.
-  if (topic === statechartStepped) return !isRepeat && !Object(fields).actor.includes('#');
+  if (evidence?.type === 'statechart.stepped') return !isRepeat && !evidence.actor.includes('#');
   if (is === 'log') return electionEventOf(to, topic, fields, 0) !== undefined;
   if (why !== undefined) return false;
   if (isWrite(name)) return isWriteStep(event, subject);

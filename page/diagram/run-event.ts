@@ -1,8 +1,8 @@
 /** One thing that has happened to an actor, as a diagram needs it: a message, a timer, its start or its end. */
 
 import { REPLY, REQUEST, SYSTEM } from '../../engine/core/envelope.ts';
+import type { Evidence } from '../../protocol/evidence.ts';
 import { causeId } from '../../protocol/message.ts';
-import { statechartStepped } from '../../protocol/program-statecharts.ts';
 import { isLoss } from '../../protocol/trace/drop-reasons.ts';
 import type {
   MessageDelivered,
@@ -11,6 +11,7 @@ import type {
   RecordedMessage,
   TraceRecord,
 } from '../../protocol/trace/records.ts';
+import { lineOfEvidence } from '../../protocol/words/evidence-words.ts';
 import { isStepMessage, phraseOfMessage } from '../../protocol/words/message-words.ts';
 import { timerNameOf } from '../../replay/export/timer-names.ts';
 import { topicOf } from '../../replay/export/topics.ts';
@@ -31,6 +32,8 @@ export interface RunEvent {
   readonly message?: RecordedMessage;
   /** The fields of a log line. */
   readonly fields?: unknown;
+  /** What the line shows, if it stands for evidence. */
+  readonly evidence?: Evidence;
   /** Why it was lost or dropped. */
   readonly why?: string;
   // The following fields are completed from other records.
@@ -79,6 +82,11 @@ function describeRecord(record: TraceRecord): RecordFacts | undefined {
       const { address, level, message, fields } = record;
       return { is: 'log', to: address, name: `log.${level}`, topic: message, fields };
     }
+    case 'evidence.reported': {
+      const { address, evidence } = record;
+      const { level, message, fields } = lineOfEvidence(evidence);
+      return { is: 'log', to: address, name: `log.${level}`, topic: message, fields, evidence };
+    }
     default:
       return undefined;
   }
@@ -112,9 +120,11 @@ export function isMessage({ message, is }: RunEvent): boolean {
 }
 
 /** Returns what two events have in common if one repeats the other. */
-export function signatureOf({ is, from, to, name, topic, message, fields }: RunEvent): string {
-  const { term, actor, value } = Object(fields);
-  const logged = topic === statechartStepped ? `${actor} ${JSON.stringify(value)}` : term;
+export function signatureOf({ is, from, to, name, topic, message, fields, evidence }: RunEvent): string {
+  const logged =
+    evidence?.type === 'statechart.stepped'
+      ? `${evidence.actor} ${JSON.stringify(evidence.value)}`
+      : Object(fields).term;
   const said = isStepMessage(name) ? phraseOfMessage(name, message?.body, '') : logged;
   return `${is} ${from} ${to} ${name} ${topic} ${said}`;
 }

@@ -7,6 +7,7 @@ import { getOrCreate } from '../../protocol/memoize.ts';
 import { messageId } from '../../protocol/message.ts';
 import { StarPattern } from '../../protocol/star-pattern.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { lineOfEvidence } from '../../protocol/words/evidence-words.ts';
 import { topicOf } from '../../replay/export/topics.ts';
 import type { RequestMessages } from '../../replay/why/request-way.ts';
 import { CausedEvents, type CauseId, causeChainIn, eventIdOf } from '../../trace/causality.ts';
@@ -132,7 +133,9 @@ function searchedTexts(record: TraceRecord, places: ActorPlaces): string[] {
   const message = messageOf(record);
   if (message !== undefined) return [message.type, topicOf(message.body), ...actors];
   if (record.what === 'line.logged') return [`log.${record.level}`, record.message, ...actors];
-  return [record.what, ...actors];
+  if (record.what !== 'evidence.reported') return [record.what, ...actors];
+  const { level, message: text } = lineOfEvidence(record.evidence);
+  return [`log.${level}`, text, record.evidence.type, ...actors];
 }
 
 function wordTest(word: string): (texts: readonly string[]) => boolean {

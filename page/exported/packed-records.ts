@@ -225,6 +225,10 @@ export class PackedRecords {
         const content = fields === undefined ? '' : asJson(fields);
         return this.#add({ actor: address, type: `log.${level}`, role: logRole, topic: message, content });
       }
+      case 'evidence.reported': {
+        const { type: topic, ...fields } = record.evidence;
+        return this.#add({ actor: record.address, type: record.what, role: logRole, topic, content: asJson(fields) });
+      }
       case 'records.lost':
         return this.#add({ actor: '', type: record.what, role: logRole, topic: record.why });
       default:

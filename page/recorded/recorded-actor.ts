@@ -7,7 +7,6 @@ import type { AppContainerState } from '../../actors/node/container/app/state.ts
 import type { LoggedActivity } from '../../engine/activity-log.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import { messageId } from '../../protocol/message.ts';
-import { type StatechartStep, statechartStepped } from '../../protocol/program-statecharts.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { availableComponents } from '../../replay/rerun/recorded-addons.ts';
 import { lifeOf } from '../../replay/walk/actor-life.ts';
@@ -72,13 +71,17 @@ export class RecordedActors {
 
   /** Returns the machines inside a container that runs at a time. */
   #machinesOf(address: string, atMs: number): ShownMachine[] {
-    const kinds = ['line.logged', 'actor.ended'] as const;
+    const kinds = ['evidence.reported', 'actor.ended'] as const;
     const toMs = this.#epochMs + atMs + halfUs;
     let steps: TimedStep[] = [];
     for (const record of this.#reader.records({ toMs, kinds, actors: (one) => one === address })) {
       if (record.what === 'actor.ended' && record.address === address) steps = [];
-      else if (record.what === 'line.logged' && record.address === address && record.message === statechartStepped)
-        steps.push({ atMs: record.clockMs - this.#epochMs, step: record.fields as unknown as StatechartStep });
+      else if (
+        record.what === 'evidence.reported' &&
+        record.address === address &&
+        record.evidence.type === 'statechart.stepped'
+      )
+        steps.push({ atMs: record.clockMs - this.#epochMs, step: record.evidence });
     }
     return machinesAfter(steps);
   }

@@ -100,6 +100,9 @@ function callHook(recorder: RecordWatcher, record: TraceRecord): void {
     case 'line.logged':
       recorder.logged?.(record.address, record.level, record.message, record.fields, clockMs);
       break;
+    case 'evidence.reported':
+      recorder.reported?.(record.address, record.evidence, clockMs);
+      break;
     case 'input.entered':
       recorder.handleFaultRecord?.(record);
       break;

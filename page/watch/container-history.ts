@@ -6,7 +6,6 @@ import type { AppContainerState } from '../../actors/node/container/app/state.ts
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
-import { type StatechartStep, statechartStepped } from '../../protocol/program-statecharts.ts';
 import type { ShownContainer } from '../snapshot/page-messages.ts';
 import { groupOf } from '../snapshot/selected-address.ts';
 import { machinesAfter, summarizeSteps, type TimedStep } from './program-machines.ts';
@@ -67,10 +66,10 @@ export class ContainerHistory implements Recorder {
     if (run.state?.startedAt) run.startedMs = atMs - this.#engine.epochMs;
   };
 
-  readonly logged: NonNullable<Recorder['logged']> = (address, _level, message, fields, atMs) => {
-    const run = message === statechartStepped ? this.#running.get(address) : undefined;
-    if (run === undefined) return;
-    const count = run.steps.push({ atMs: atMs - this.#engine.epochMs, step: fields as unknown as StatechartStep });
+  readonly reported: NonNullable<Recorder['reported']> = (address, evidence, atMs) => {
+    const run = this.#running.get(address);
+    if (run === undefined || evidence.type !== 'statechart.stepped') return;
+    const count = run.steps.push({ atMs: atMs - this.#engine.epochMs, step: evidence });
     if (count % stepsMax !== 0) return;
     const older = run.steps.splice(0, count - stepsMax / 2);
     run.steps = [...summarizeSteps(older), ...run.steps];

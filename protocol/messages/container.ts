@@ -257,8 +257,6 @@ export type ProbeRecover = Message<'probe.recover', undefined>;
 export type CallsRequest = Message<'calls.request', { targets: readonly CallTarget[] }>;
 /** A fault: the container is killed right after so many more calls that change a file of a volume. */
 export type KillArm = Message<'kill.arm', { afterFileCalls: number }>;
-/** The message of the log line that reports this kill. It has `pod`, `container`, and a `call` such as `rename /data/new`. */
-export const killedAfterCall = 'a fault has killed a container after a file call';
 /** A fault: these volumes have no free block for a container. Without `volumes` all such faults end. */
 export type VolumesFill = Message<'volumes.fill', { volumes?: readonly string[] }>;
 /** A fault: Go's goroutines or Node.js's thread pool jobs are held for up to `byMs`. Without that the fault ends. */

@@ -1,6 +1,7 @@
 /** The records of a trace. */
 
 import type { LogLevel, StopReason } from '../actor.ts';
+import type { Evidence } from '../evidence.ts';
 import type { Message } from '../message.ts';
 
 /**
@@ -151,6 +152,13 @@ export interface LineLogged extends TraceRecordBase {
   readonly fields: Record<string, unknown> | undefined;
 }
 
+/** An actor reported evidence. */
+export interface EvidenceReported extends TraceRecordBase {
+  readonly what: 'evidence.reported';
+  readonly address: string;
+  readonly evidence: Evidence;
+}
+
 /** A fault began or ended, in words. */
 export interface FaultRecorded extends TraceRecordBase {
   readonly what: 'fault.told';
@@ -217,6 +225,7 @@ export type TraceRecord =
   | ActorEnded
   | DiskWritten
   | LineLogged
+  | EvidenceReported
   | FaultRecorded
   | HostStarted
   | HostEnded
@@ -245,4 +254,5 @@ export const recordKinds = [
   'disk.found',
   'clocks.set',
   'actor.saved',
+  'evidence.reported',
 ] as const satisfies readonly TraceRecord['what'][];

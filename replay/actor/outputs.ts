@@ -8,12 +8,14 @@ import type {
   ActorSpawned,
   ActorStepped,
   DiskWritten,
+  EvidenceReported,
   LineLogged,
   MessageSent,
 } from '../../protocol/trace/records.ts';
 
 /** A record of something that an actor did. */
-export type OutputRecord = MessageSent | ActorSpawned | ActorEnded | LineLogged | DiskWritten | ActorStepped;
+export type OutputRecord =
+  MessageSent | ActorSpawned | ActorEnded | LineLogged | EvidenceReported | DiskWritten | ActorStepped;
 
 /** An output in one of the two runs and the matching one in the other; one is undefined where nothing matches. */
 export interface OutputPair {
@@ -36,6 +38,8 @@ export function isSame(recorded: OutputRecord, here: ActorOutput): boolean {
       return (recorded as ActorEnded).error === here.error;
     case 'line.logged':
       return isSameData((recorded as LineLogged).fields, here.fields);
+    case 'evidence.reported':
+      return isSameData((recorded as EvidenceReported).evidence, here.evidence);
     case 'disk.written':
       return isSameData((recorded as DiskWritten).records, here.records);
     case 'actor.stepped': {
@@ -62,6 +66,8 @@ function isSameKind(recorded: OutputRecord, here: ActorOutput): boolean {
       return (recorded as ActorEnded).address === here.address && (recorded as ActorEnded).reason === here.reason;
     case 'line.logged':
       return (recorded as LineLogged).level === here.level && (recorded as LineLogged).message === here.message;
+    case 'evidence.reported':
+      return (recorded as EvidenceReported).evidence.type === here.evidence.type;
     case 'disk.written':
       return (recorded as DiskWritten).operation === here.operation && (recorded as DiskWritten).file === here.file;
     case 'actor.stepped':

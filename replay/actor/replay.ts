@@ -97,6 +97,7 @@ export class TraceReplay {
         if (record.level === 'error') this.#lastError.set(record.host, record);
         this.replayers.get(record.address)?.recordOutput(record);
         return;
+      case 'evidence.reported':
       case 'actor.stepped':
       case 'disk.written':
         this.replayers.get(record.address)?.recordOutput(record);

@@ -19,6 +19,7 @@ const comparedRecords: ReadonlySet<TraceRecord['what']> = new Set([
   'actor.spawned',
   'actor.ended',
   'line.logged',
+  'evidence.reported',
   'fault.told',
 ]);
 

@@ -105,6 +105,10 @@ function recordCells(record: TraceRecord): Cells {
     }
     case 'line.logged':
       return { address: record.address, type: record.level, detail: formatLog(record) };
+    case 'evidence.reported': {
+      const { type, ...fields } = record.evidence;
+      return { address: record.address, type, detail: asJson(fields) };
+    }
     case 'fault.told':
       return { detail: record.fault };
     default:

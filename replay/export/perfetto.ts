@@ -118,6 +118,10 @@ class TraceEventWriter {
         const { address, message, level, fields } = record;
         return yield* this.#actor(address).mark(this.#nowNs, 'log', message, { level, ...fields });
       }
+      case 'evidence.reported': {
+        const { type, ...fields } = record.evidence;
+        return yield* this.#actor(record.address).mark(this.#nowNs, 'log', type, fields);
+      }
       case 'disk.written': {
         const { address, operation, file, records } = record;
         const args = { file, records: records.length };

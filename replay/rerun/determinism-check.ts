@@ -10,7 +10,7 @@ import { Rerun, type RerunOptions } from './rerun.ts';
 
 /** An event of a run. */
 export interface RunEvent {
-  readonly what: 'drew' | 'sent' | 'received' | 'lost' | 'timer' | 'born' | 'ended' | 'wrote' | 'logged';
+  readonly what: 'drew' | 'sent' | 'received' | 'lost' | 'timer' | 'born' | 'ended' | 'wrote' | 'logged' | 'reported';
   /** The address of the actor that the event belongs to. */
   readonly who: string;
   /** The type of a message, or the name of a timer or a file. */
@@ -124,6 +124,7 @@ class ObservedRun {
         add({ what: 'wrote', who, name: `${operation} ${file}`, number: data.length, atMs, data }),
       logged: (who, level, text, fields, atMs) =>
         add({ what: 'logged', who, name: `${level} ${text}`, number: 0, atMs, data: fields }),
+      reported: (who, data, atMs) => add({ what: 'reported', who, name: data.type, number: 0, atMs, data }),
     };
   }
 }

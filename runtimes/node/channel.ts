@@ -69,8 +69,10 @@ export interface Notices {
   /** The changes of the contexts of its XState actors. */
   contexts(changes: ValueChanges): void;
   statechart(step: StatechartStep): void;
-  /** An exception that nothing has caught. It may be Troupe's refusal of something. */
-  panic(panic: RaisedError, isRefusal: boolean): void;
+  /** An exception that nothing has caught. */
+  panic(panic: RaisedError): void;
+  /** The same, if it is Troupe's refusal of something. */
+  uncaughtRefusal(what: string): void;
 }
 
 /** The result of a call for files. If it `waits`, it has begun a sync, and counts only when its caller is woken. */

@@ -1,6 +1,6 @@
 /** Reports the panics of a process, with the evidence by which a run decides whether a fault of the disk explains them. */
 
-import { type PanicFile, type ProgramPanic, programPanicked } from '../../protocol/container-program.ts';
+import type { PanicFile, ProgramPanic } from '../../protocol/evidence.ts';
 import { diskErrorsIn, speaksOfDamage } from '../../protocol/files/error-words.ts';
 import { isErrorOfAwaitedServer } from './network/start-up.ts';
 import { ageOf, type KernelProcess } from './process-state.ts';
@@ -14,20 +14,21 @@ export interface RaisedError extends Pick<ProgramPanic, 'text' | 'stack' | 'isAs
 /** An error that comes so soon after a file was read is taken for the program's answer to its content. */
 const parsingMs = 100;
 
-/** Logs a panic, unless the process only gives up on a server that it awaits at its start. */
+/** Reports a panic, unless the process only gives up on a server that it awaits at its start. */
 export function logPanic(process: KernelProcess, { words, ...raised }: RaisedError): void {
   const { files, startUp } = process.state;
   const ageMs = ageOf(process);
   if (!raised.isAssertion && isErrorOfAwaitedServer(startUp, words, ageMs)) return;
   const isDiskError = diskErrorsIn(words).some((error) => files.diskErrors.has(error));
   const suspects = suspectedFiles(process, words);
-  process.actor.log('warn', programPanicked, {
+  process.actor.report({
+    type: 'program.panicked',
     ...raised,
     ...(isDiskError && { isDiskError }),
     ...(suspects.length > 0 && { files: suspects }),
     pod: process.input.pod,
     ageMs,
-  } satisfies ProgramPanic);
+  });
 }
 
 /** Returns the files of volumes that the process has read, and whose damage an error could be about. */

@@ -1,6 +1,5 @@
 /** The steps of a process. In each it runs until all of it waits, and no virtual time passes. */
 
-import { type AwaitedServerNote, serverAwaited } from '../../protocol/container-program.ts';
 import { resultOf } from './files/call-errors.ts';
 import type { Frame } from './network/frames.ts';
 import { noteReceived, takeWaitChanges } from './network/start-up.ts';
@@ -28,7 +27,7 @@ export function step<State extends KernelState>(
   noteReceived(state.startUp, state.inbox, ageOf(process));
   runtime.run(process, state.inbox.splice(0));
   for (const change of takeWaitChanges(state.startUp))
-    process.actor.log('debug', serverAwaited, { ...change, pod: process.input.pod } satisfies AwaitedServerNote);
+    process.actor.report({ type: 'server.awaited', ...change, pod: process.input.pod });
   if (!state.hasEnded) setTimer(process, runtime.sleepMsMin);
 }
 

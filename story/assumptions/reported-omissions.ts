@@ -7,7 +7,8 @@ import type { FaultBoundary } from '../../engine/core/faults.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { LogLevel } from '../../protocol/actor.ts';
-import { type Omission, omissionMessage, tcpProbeTimeoutMessage } from '../../protocol/assumptions.ts';
+import { type Omission, tcpProbeTimeoutMessage } from '../../protocol/assumptions.ts';
+import type { Evidence } from '../../protocol/evidence.ts';
 import { fastForwardLogs } from '../../protocol/fast-forward.ts';
 import { findResource } from '../../protocol/kubernetes/resources.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
@@ -48,9 +49,12 @@ export class ReportedOmissions implements Recorder {
     return [...(this.pods.get(keyOfOmission(omission)) ?? [])];
   }
 
-  logged(address: string, _level: LogLevel, message: string, fields: Record<string, unknown> | undefined): void {
-    if (message === omissionMessage) this.#add(fields?.omission as Omission, podOf(address)?.split('.').at(-1));
-    else if (message === fastForwardLogs.began) this.#add({ name: 'fast-forward', subject: 'heartbeats' });
+  reported(address: string, evidence: Evidence): void {
+    if (evidence.type === 'omission.found') this.#add(evidence.omission, podOf(address)?.split('.').at(-1));
+  }
+
+  logged(_address: string, _level: LogLevel, message: string, fields: Record<string, unknown> | undefined): void {
+    if (message === fastForwardLogs.began) this.#add({ name: 'fast-forward', subject: 'heartbeats' });
     else if (message === tcpProbeTimeoutMessage) this.#handleProbeTimeout(String(fields?.address));
   }
 

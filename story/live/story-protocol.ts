@@ -10,6 +10,7 @@ import type { HostFaults } from '../../faults/commands/host-faults.ts';
 import type { SharedCounters } from '../../faults/commands/shared-counters.ts';
 import type { LogLevel } from '../../protocol/actor.ts';
 import type { ContainerProgram, RegistryImage } from '../../protocol/container-program.ts';
+import type { Evidence } from '../../protocol/evidence.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { TrafficSecond } from '../../protocol/messages/traffic.ts';
@@ -136,6 +137,7 @@ export type HostEvent =
       readonly text: string;
       readonly fields: Record<string, unknown> | undefined;
     }
+  | { readonly is: 'reported'; readonly address: string; readonly evidence: Evidence }
   | { readonly is: 'fault'; readonly what: string; readonly boundary: FaultBoundary | undefined }
   | {
       readonly is: 'committed';

@@ -278,11 +278,14 @@ export class ClusterInvariants implements RunObserver {
         const matching = handlers.get(message.type);
         if (matching !== undefined) for (const hear of matching) hear(message, receiver);
       },
+      reported: (address, evidence, atMs) => {
+        if (evidence.type === 'program.panicked') this.panics.add(address, evidence, atMs - engine.epochMs);
+        for (const one of this.hooks) one.reported?.(address, evidence);
+      },
       logged: (address, _level, message, fields, atMs) => {
         this.leaderLeases.handleLog(message, atMs);
         // A full etcd stops all controllers, until somebody ends its alarm.
         if (message === etcdFull) this.faultFreePeriods.recordFault(atMs, { id: 'nospace', is: 'begin' });
-        this.panics.handleLog(address, message, fields, atMs - engine.epochMs);
         for (const one of this.hooks) one.logged?.(address, message, fields);
         const event = clientEventOf(message, fields);
         if (event === undefined) return;

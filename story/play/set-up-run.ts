@@ -34,7 +34,7 @@ import { exitsIn } from '../timeline/container-exits.ts';
 import { timelineEventOf } from '../timeline/events.ts';
 import { exhaustionEventOf } from '../timeline/exhaustion.ts';
 import { electionEventOf } from '../timeline/leaders.ts';
-import { ProgramErrors } from '../timeline/program-errors.ts';
+import { lostWritesEventOf, ProgramErrors } from '../timeline/program-errors.ts';
 import { ServiceAddresses } from '../timeline/service-addresses.ts';
 import { TimelineGrouping } from '../timeline/timeline-grouping.ts';
 import type { AppliedObjects } from './applied-objects.ts';
@@ -130,20 +130,21 @@ export function setUpRun(
   const certificates = new CertificateEvents();
   const programErrors = new ProgramErrors();
   engine.record({
+    reported: (address, evidence, atMs) => {
+      warnings.handleEvidence(address, evidence, atMs, startMs);
+      const timelineEvent = programErrors.eventOf(evidence, atMs - startMs);
+      if (timelineEvent !== undefined) tell(timelineEvent);
+    },
     logged: (address, level, message, fields, atMs) => {
       // Most lines are these, and only traces need them.
       if (isTraceNote(message)) return;
-      warnings.crashLogs.handleLog(address, message);
-      warnings.panics.handleLog(address, message, fields, atMs - startMs);
-      warnings.servers.handleLog(message, fields, atMs);
-      warnings.handleAssertions(message, fields);
       warnings.clients.handleLog(address, level, message, fields, atMs);
       // A single member of etcd always leads.
       const election =
         cluster.spec.controlPlane.etcd > 1 ? electionEventOf(address, message, fields, atMs - startMs) : undefined;
       const timelineEvent =
         election ??
-        programErrors.eventOf(message, fields, atMs - startMs) ??
+        lostWritesEventOf(message, fields, atMs - startMs) ??
         fastForwardEventOf(message, fields, atMs - startMs) ??
         exhaustionEventOf(address, message, atMs - startMs) ??
         certificates.eventOf(address, fields, atMs - startMs);

@@ -1,8 +1,6 @@
 /** The faults that a Go program meets in its system calls: a kill after one of them, a full volume, and damaged files. */
 
 import { beforeAll, describe, expect, test } from 'vitest';
-import { programPanicked } from '../../protocol/container-program.ts';
-import { killedAfterCall } from '../../protocol/messages/container.ts';
 import { beginFaultIn } from '../fault-words.ts';
 import { hasGo } from './has-go.ts';
 import { buildProbe, endOf, finish, run, start, startCluster } from './probe-cluster.ts';
@@ -31,7 +29,7 @@ describe.skipIf(!hasGo)('a Go program under faults', { timeout: 300_000 }, () =>
     const cluster = startPod('replace');
     const calls: unknown[] = [];
     cluster.engine.record({
-      logged: (_, __, message, fields) => message === killedAfterCall && calls.push(fields?.call),
+      reported: (_, evidence) => evidence.type === 'container.killed-after-call' && calls.push(evidence.call),
     });
     beginFaultIn(cluster, `crash pod/db --after-file-calls ${count}`);
     expect(finish(cluster, 'db')).toEqual(['', ...printed]);
@@ -73,7 +71,7 @@ describe.skipIf(!hasGo)('a Go program under faults', { timeout: 300_000 }, () =>
     const cluster = startPod('giveUp', how);
     const panics: unknown[] = [];
     cluster.engine.record({
-      logged: (_, __, message, fields) => message === programPanicked && panics.push(fields?.isDiskError),
+      reported: (_, evidence) => evidence.type === 'program.panicked' && panics.push(evidence.isDiskError),
     });
     cluster.advance(1000);
     beginFaultIn(cluster, 'fill pod/db');

@@ -51,9 +51,9 @@ export function run(cluster: TestCluster, args: string[], container: object = {}
 export function notSimulatedIn(cluster: TestCluster, name: Omission['name'] = 'commands'): string[] {
   const subjects: string[] = [];
   cluster.engine.record({
-    logged(_address, _level, _message, fields) {
-      const omission = fields?.omission as Omission | undefined;
-      if (omission?.name === name) subjects.push(omission.subject);
+    reported(_address, evidence) {
+      if (evidence.type === 'omission.found' && evidence.omission.name === name)
+        subjects.push(evidence.omission.subject);
     },
   });
   return subjects;

@@ -1,14 +1,14 @@
 /** How a Node.js process ends, and what the run hears of it. */
 
 import { afterAll, expect, test } from 'vitest';
-import { type ProgramPanic, programPanicked } from '../../protocol/container-program.ts';
+import type { ProgramPanic } from '../../protocol/evidence.ts';
 import { mainScript, NodePods } from './pods.ts';
 
 const pods = new NodePods(mainScript);
 afterAll(() => pods.release());
 const panics: ProgramPanic[] = [];
 pods.cluster.engine.record({
-  logged: (_address, _level, message, fields) => message === programPanicked && panics.push(fields as ProgramPanic),
+  reported: (_address, evidence) => evidence.type === 'program.panicked' && panics.push(evidence),
 });
 
 function end(name: string, container?: object) {

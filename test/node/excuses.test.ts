@@ -1,7 +1,6 @@
 /** Which uncaught exceptions are no crash: the error of a server that a program awaits at its start, or of a faulty disk. */
 
 import { afterAll, describe, expect, test } from 'vitest';
-import { programPanicked } from '../../protocol/container-program.ts';
 import { play } from '../../story/assumptions/testing/small-app.ts';
 import { mainScript, NodePods, withVolume } from './pods.ts';
 
@@ -9,7 +8,7 @@ describe('after a server has refused it', () => {
   const pods = new NodePods(mainScript);
   afterAll(() => pods.release());
   let panics = 0;
-  pods.cluster.engine.record({ logged: (_address, _level, message) => message === programPanicked && panics++ });
+  pods.cluster.engine.record({ reported: (_address, { type }) => type === 'program.panicked' && panics++ });
 
   test.each([
     ['refused', 'ECONNREFUSED', 0],

@@ -1,7 +1,6 @@
 /** Runs the scripts of a Node.js program in the pods of a test cluster. */
 
 import { join } from 'node:path';
-import type { Omission } from '../../protocol/assumptions.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { languageDefaults } from '../../runtimes/modules/addon-module.ts';
 import { nodeAddonOf, readNodeModule } from '../../runtimes/node/modules.ts';
@@ -33,9 +32,9 @@ export class NodePods {
     const workload = { ...languageDefaults.node, node: name, program: name };
     this.cluster = startTestCluster({ nodes: 1, images: [{ image: 'program', workload }], programs, ...options });
     this.cluster.engine.record({
-      logged: (_address, _level, _message, fields) => {
-        const omission = fields?.omission as Omission | undefined;
-        if (omission?.text !== undefined) this.omissions.push(omission.text);
+      reported: (_address, evidence) => {
+        if (evidence.type === 'omission.found' && evidence.omission.text !== undefined)
+          this.omissions.push(evidence.omission.text);
       },
     });
   }

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { ObservedActors } from '../../cluster/addons/observed-actors.ts';
-import { type StatechartStep, statechartStepped } from '../../protocol/program-statecharts.ts';
+import type { StatechartStep } from '../../protocol/program-statecharts.ts';
 import { mainScript, NodePods } from './pods.ts';
 
 test('the steps of the machines inside a program are seen, also those of their children', () => {
@@ -8,7 +8,7 @@ test('the steps of the machines inside a program are seen, also those of their c
   onTestFinished(() => pods.release());
   const steps: StatechartStep[] = [];
   pods.cluster.engine.record({
-    logged: (_address, _level, message, fields) => message === statechartStepped && steps.push(fields as never),
+    reported: (_address, evidence) => evidence.type === 'statechart.stepped' && steps.push(evidence),
   });
   expect(pods.run(['main.mjs', 'statecharts', 'orders']).code).toBe(0);
   expect(steps.map(({ actor, value, status }) => `${actor} ${value} ${status}`)).toEqual([

@@ -1,16 +1,15 @@
 /** Goal: TCP and UDP carry bytes through the cluster's network, and meet HTTP as they do on Linux. */
 
 import { describe, expect, test } from 'vitest';
-import { type Omission, omissionMessage } from '../../protocol/assumptions.ts';
 import type { Node, Pod, Service } from '../../protocol/objects.ts';
 import { startTestCluster } from '../test-cluster.ts';
 
 const cluster = startTestCluster({ nodes: 2 });
 const omissions: string[] = [];
 cluster.engine.record({
-  logged: (_address, _level, message, fields) => {
-    const { omission } = (fields ?? {}) as { omission?: Omission };
-    if (message === omissionMessage && omission?.name === 'protocols') omissions.push(omission.text ?? '');
+  reported: (_address, evidence) => {
+    if (evidence.type === 'omission.found' && evidence.omission.name === 'protocols')
+      omissions.push(evidence.omission.text ?? '');
   },
 });
 

@@ -137,6 +137,7 @@ export class OpenSegment {
       faultReported: rare(trace.faultReported),
       diskFound: rare(trace.diskFound),
       clocksSet: rare(trace.clocksSet),
+      reported: rare(trace.reported),
       logged: (...line) => {
         if (!isRequestNote(line[2])) logged(...line);
       },

@@ -1,14 +1,17 @@
 /** Reads the records of a block. */
 
+import type { Evidence } from '../../protocol/evidence.ts';
 import type { SendOptions } from '../../protocol/message.ts';
 import {
   type HostDescription,
+  type LineLogged,
   type RecordedMessage,
   recordKinds,
   type TraceRecord,
 } from '../../protocol/trace/records.ts';
 import type { BlockTables, HostClock } from './block-writer.ts';
 import { deliveryBits, messageBits, optionBits, recordBits } from './layout.ts';
+import { evidenceOfLine } from './logged-evidence.ts';
 import {
   decodeTables,
   isNumber,
@@ -53,6 +56,7 @@ const areTables = tupleOf(
 );
 
 const isInput = recordOf({ atUs: isNumber, deed: recordOf({}) });
+const isEvidence = recordOf({ type: isText });
 const isHost = recordOf({ version: isText, epochMs: isNumber, actors: listOf(tupleOf(isText, isText)) });
 
 /** Reads the tables that a block has beside its records. @throws MalformedError */
@@ -75,6 +79,11 @@ function openBlock(content: Buffer, Values = ValueReader): { values: ValueReader
   if (!(end <= content.length)) throw new MalformedError('a block is shorter than its declared length');
   const [texts, shapes, tables] = decodeTables(content.subarray(end), areTables);
   return { values: new Values(content.subarray(4, end), texts, shapes), tables };
+}
+
+function migrateLine(line: Fields<LineLogged>): Fields<TraceRecord> {
+  const evidence = evidenceOfLine(line.address, line.message, line.fields);
+  return evidence === undefined ? line : { what: 'evidence.reported', address: line.address, evidence };
 }
 
 class BlockReader {
@@ -180,7 +189,9 @@ class BlockReader {
       case 'actor.saved':
         return { what, address: values.text(), state: value() };
       case 'line.logged':
-        return { what, address: values.text(), level: value(), message: value(), fields: value() };
+        return migrateLine({ what, address: values.text(), level: value(), message: value(), fields: value() });
+      case 'evidence.reported':
+        return { what, address: values.text(), evidence: this.#valueOf(isEvidence) as Evidence };
       case 'fault.told':
         return { what, fault: value() };
       case 'host.begun':

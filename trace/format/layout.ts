@@ -1,10 +1,8 @@
 /** The numbers of the trace format. A change here is a change of the format: see docs/reference/trace-format.md. */
 
 /** The version of the format that this Troupe writes. */
-export const formatVersion = 5;
-/** That of traces with add-ons. Its layout is the same, but earlier releases would play such a run without them. */
-export const addonsVersion = 6;
-/** The oldest version that this Troupe reads. Since then messages have got options, and nothing else has changed. */
+export const formatVersion = 7;
+/** The oldest version that this Troupe reads. Since then messages have got options, and evidence has got records of its own. */
 export const oldestVersion = 3;
 
 /** The first byte of each value. From `smallInt` on, the byte itself is an integer from 0. */

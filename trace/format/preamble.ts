@@ -5,7 +5,7 @@
  */
 
 import { crc32 } from 'node:zlib';
-import { addonsVersion, formatVersion, oldestVersion } from './layout.ts';
+import { formatVersion, oldestVersion } from './layout.ts';
 import { TraceError } from './trace-error.ts';
 
 const signature = Buffer.from('TROUPE TRACE\n', 'latin1');
@@ -37,12 +37,12 @@ export function checkPreamble(path: string, bytes: Buffer): number {
   }
   if (!isSound) throw new TraceError(path, 'is a trace whose first bytes are damaged', 'restore it from a backup');
   const version = bytes.readUInt32LE(16);
-  if (version >= oldestVersion && version <= addonsVersion) return version;
+  if (version >= oldestVersion && version <= formatVersion) return version;
   const fix =
-    version > addonsVersion
+    version > formatVersion
       ? 'use the version of Troupe that wrote it, or a newer one'
       : 'use the version of Troupe that wrote it, or an older one';
-  const readable = `formats ${oldestVersion} to ${addonsVersion}`;
+  const readable = `formats ${oldestVersion} to ${formatVersion}`;
   throw new TraceError(path, `is a trace in format ${version}; this version of Troupe reads ${readable}`, fix);
 }
 

@@ -65,7 +65,9 @@ export class IndexBuilder {
 
 /** Returns the bits of some kinds of records, as in `BlockPlace.kinds`. */
 export function bitsOf(kinds: readonly TraceRecord['what'][]): number {
-  return kinds.reduce((bits, kind) => bits | (1 << recordKinds.indexOf(kind)), 0);
+  // Up to format 6, the index counts evidence as log lines.
+  const stored = kinds.includes('evidence.reported') ? [...kinds, 'line.logged' as const] : kinds;
+  return stored.reduce((bits, kind) => bits | (1 << recordKinds.indexOf(kind)), 0);
 }
 
 function sortByAddress(places: ReadonlyMap<string, number[]>): Map<string, number[]> {

@@ -51,6 +51,8 @@ function valuesOf(record: RareRecord): [values: readonly unknown[], ...addresses
       return [[record.operation, record.file, record.records], record.address];
     case 'line.logged':
       return [[record.level, record.message, record.fields], record.address];
+    case 'evidence.reported':
+      return [[record.evidence], record.address];
     case 'fault.told':
       return [[record.fault]];
     case 'host.begun':

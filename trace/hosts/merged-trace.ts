@@ -40,6 +40,7 @@ const levelOfKind: Partial<Record<TraceRecord['what'], TraceLevel>> = {
   'actor.spawned': 'messages',
   'actor.ended': 'messages',
   'line.logged': 'messages',
+  'evidence.reported': 'messages',
   'disk.found': 'messages',
   'clocks.set': 'messages',
   'actor.saved': 'messages',

@@ -89,7 +89,7 @@ const messageHistory = fc
   });
 
 const actorHistory = fc
-  .tuple(address, time, anything, fc.nat(1000), fc.nat(7))
+  .tuple(address, time, anything, fc.nat(1000), fc.nat(8))
   .map(([who, atMs, data, seq, which]): ExpectedRecord[] => {
     const spawned = {
       address: who,
@@ -102,6 +102,7 @@ const actorHistory = fc
       clocks: { boots: seq, bootedMs: atMs, setAheadMs: 0, driftPpm: 0, driftFromMs: 0, gainedMs: 0 },
     };
     const cause = which % 2 === 0 ? { causeFrom: who, causeSeq: which } : { causeFrom: '', causeSeq: 0 };
+    const evidence = { type: 'server.awaited', pod: who, server: seq, isOver: false } as const;
     const ended = { address: who, kind: 'pod', parent: 'c.node.n1.kubelet', reason: 'crashed' as const, error: 'oh' };
     const all: ExpectedRecord[] = [
       {
@@ -136,6 +137,10 @@ const actorHistory = fc
       {
         call: (to) => to.logged?.(who, 'info', 'so', undefined, atMs),
         record: { what: 'line.logged', atMs, address: who, level: 'info', message: 'so', fields: undefined },
+      },
+      {
+        call: (to) => to.reported?.(who, evidence, atMs),
+        record: { what: 'evidence.reported', atMs, address: who, evidence },
       },
     ];
     return [all[which] as ExpectedRecord];

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { Engine } from '../../../engine/engine.ts';
-import { type Omission, omissionMessage } from '../../../protocol/assumptions.ts';
 import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
 import { instant, TestNodes } from '../testing/world.ts';
 
@@ -10,9 +9,9 @@ function start(config: Partial<ContainerConfig>) {
   const world = new TestNodes((scene) => new Engine(scene), { images: [{ image: 'web', workload: described }] });
   const reports: string[] = [];
   world.engine.record({
-    logged: (_address, _level, message, fields) => {
-      if (message !== omissionMessage) return;
-      const { subject, text = '' } = (fields as { omission: Omission }).omission;
+    reported: (_address, evidence) => {
+      if (evidence.type !== 'omission.found') return;
+      const { subject, text = '' } = evidence.omission;
       const place = /a (probe|hook) of/.exec(text)?.[1] ?? (text.includes('a command in the') ? 'exec' : 'command');
       const taken = text.endsWith('fails') ? 'fails' : text.endsWith('without it') ? 'succeeds' : 'serves';
       reports.push(`${place} ${taken} ${subject}`);

@@ -9,7 +9,7 @@ import type { ContainerProgram } from '../../../protocol/container-program.ts';
  * is named among the run's assumptions.
  */
 export function answerBytes(
-  self: Pick<Self, 'log'>,
+  self: Pick<Self, 'log' | 'report'>,
   { rawReplies, program }: ContainerProgram,
   image: string,
   port: number,

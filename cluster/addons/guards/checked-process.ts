@@ -16,7 +16,6 @@ import type {
 } from '../../../actors/programs/program.ts';
 import { AddonError } from '../../../protocol/addon-error.ts';
 import { encodeBytes } from '../../../protocol/byte-text.ts';
-import { programLogged } from '../../../protocol/container-program.ts';
 import { anonymous, unauthenticated } from '../../../protocol/kubernetes/authorization/users.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import { assertPlain } from './plain-values.ts';
@@ -274,7 +273,7 @@ function makeViewer(first: Unchecked, program: Program): (process: Unchecked) =>
   };
 }
 
-/** Writes to the container's log, and to the actor's, where traces and the timeline find it. */
+/** Writes to the container's log, and reports it for traces and the timeline. */
 export function logLines(
   process: Pick<BuiltInProcess, 'log' | 'actor' | 'input'>,
   lines: string,
@@ -282,7 +281,7 @@ export function logLines(
 ): void {
   for (const text of lines.replace(/\n$/, '').split('\n')) {
     process.log(text, stream);
-    process.actor.log('debug', programLogged, { pod: process.input.pod, stream, text });
+    process.actor.report({ type: 'program.logged', pod: process.input.pod, stream, text });
   }
 }
 

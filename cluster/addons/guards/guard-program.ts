@@ -4,7 +4,6 @@ import { dirname, sep } from 'node:path';
 import type { BuiltInProcess, BuiltInProgram } from '../../../actors/programs/built-in-program.ts';
 import type { Handlers, Process, Program, Socket } from '../../../actors/programs/program.ts';
 import { AddonError } from '../../../protocol/addon-error.ts';
-import { type ProgramPanic, programPanicked } from '../../../protocol/container-program.ts';
 import { checkedProcess, logLines, type ProcessAccount, type WrappedNote } from './checked-process.ts';
 import { Escape } from './escapes.ts';
 import { programFixOf } from './impure-names.ts';
@@ -162,12 +161,14 @@ class ProgramGuard {
     const trace = frames.map((frame) => frame.replace(folder, '').replace(/:\d+(\)?)$/, '$1'));
     const advice = fix === '' ? [] : [`fix: ${fix}`];
     logLines(process, [what, ...trace, ...advice].join('\n'), 'stderr');
-    process.actor.log('warn', programPanicked, {
+    process.actor.report({
+      type: 'program.panicked',
       pod: process.input.pod,
       text: `exception: ${what.split('\n')[0]}`,
       stack: trace.map((frame) => frame.replace(/^\s+at /, '')),
       ageMs: process.actor.now() - process.startedAt,
-    } satisfies ProgramPanic);
+      isFromModule: true,
+    });
     // A program that has already exited keeps its exit code.
     if (!process.state.hasExited) process.exit(1);
     process.state.hasExited = true;

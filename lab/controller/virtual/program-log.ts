@@ -3,7 +3,6 @@
 import { readableLine } from '../../../actors/node/container/app/request-line.ts';
 import type { AppContainerState } from '../../../actors/node/container/app/state.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { type Omission, omissionMessage } from '../../../protocol/assumptions.ts';
 import type { AddonModule } from '../../../runtimes/modules/addon-module.ts';
 import type { ControllerCommand } from '../controller-command.ts';
 import { ControllerOutput } from '../controller-output.ts';
@@ -46,10 +45,11 @@ export class ProgramLog {
   /** Begins to collect what the program meets that is not simulated. */
   protected followOmissions({ engine }: Cluster): void {
     engine.record({
-      logged: (address, _level, message, fields) => {
+      reported: (address, evidence) => {
+        if (evidence.type !== 'omission.found' || !this.running.has(address)) return;
         // One without a text says only that this is a Go program.
-        const { text } = (fields?.omission ?? {}) as Omission;
-        if (message === omissionMessage && text !== undefined && this.running.has(address)) this.#omissions.add(text);
+        const { text } = evidence.omission;
+        if (text !== undefined) this.#omissions.add(text);
       },
     });
   }

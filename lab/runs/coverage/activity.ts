@@ -8,10 +8,10 @@ import type { Engine } from '../../../engine/engine.ts';
 import { describeState } from '../../../engine/statechart/state-name.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Message } from '../../../protocol/message.ts';
-import { killedAfterCall, type VolumeWrite } from '../../../protocol/messages/container.ts';
+import type { VolumeWrite } from '../../../protocol/messages/container.ts';
 import type { Packet } from '../../../protocol/messages/network.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
-import { type StatechartStep, statechartStepped } from '../../../protocol/program-statecharts.ts';
+import type { StatechartStep } from '../../../protocol/program-statecharts.ts';
 import type { AddonComponent } from '../../../runtimes/modules/addon-module.ts';
 import type { RunObserver } from '../../../story/play/run-observer.ts';
 import { describeEvent, describeRequest, plusShape, withoutValues } from './abstractions.ts';
@@ -114,11 +114,11 @@ export class ActivityObserver implements RunObserver {
         if (isKilledAfterCall && lastCall !== undefined) lastCall.kind.hasHadKill = true;
         if (process !== undefined) process.untilMs = this.#nowMs;
       },
-      logged: (address, _level, message, fields) => {
+      reported: (address, evidence) => {
         const observed = this.#observed.get(address);
         if (observed === undefined) return;
-        if (message === killedAfterCall) observed.isKilledAfterCall = true;
-        else if (message === statechartStepped) this.#addTransition(observed, fields as unknown as StatechartStep);
+        if (evidence.type === 'container.killed-after-call') observed.isKilledAfterCall = true;
+        else if (evidence.type === 'statechart.stepped') this.#addTransition(observed, evidence);
       },
       sent: (message) => this.#handleMessage(message, message.from, message.to),
       delivered: (message, receiver) => {

@@ -4,12 +4,12 @@ import type { AppContainerState } from '../../../actors/node/container/app/state
 import { pathsInContainer } from '../../../actors/programs/files/mounts.ts';
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
-import { type ProgramPanic, programPanicked } from '../../../protocol/container-program.ts';
+import type { ProgramPanic } from '../../../protocol/evidence.ts';
 import { isSync } from '../../../protocol/files/changes.ts';
 import { type FileLoss, survivePowerCut, writesLost } from '../../../protocol/files/power-cut.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
-import { type ContainerInput, killedAfterCall, type VolumeWrite } from '../../../protocol/messages/container.ts';
+import type { ContainerInput, VolumeWrite } from '../../../protocol/messages/container.ts';
 import { isFolder } from '../../../protocol/messages/volume-files.ts';
 import { changesOf } from '../../../protocol/messages/volume-log.ts';
 import type { Pod } from '../../../protocol/objects.ts';
@@ -93,10 +93,12 @@ export class HistoryObserver implements RunObserver {
           this.#unkept.delete(write);
         }
       },
-      logged: (address, _level, message, fields) => {
+      reported: (address, evidence) => {
         const { lastCalls, panics } = this.#containers.get(address)?.history ?? {};
-        if (message === killedAfterCall) lastCalls?.push({ atMs: nowMs(), text: String(fields?.call) });
-        if (message === programPanicked) panics?.push(fields as ProgramPanic);
+        if (evidence.type === 'container.killed-after-call') lastCalls?.push({ atMs: nowMs(), text: evidence.call });
+        if (evidence.type === 'program.panicked') panics?.push(evidence);
+      },
+      logged: (address, _level, message, fields) => {
         if (message === writesLost) this.#addLosses(address, fields?.volume as string, fields?.losses as FileLoss[]);
       },
     };

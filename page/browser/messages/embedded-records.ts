@@ -2,6 +2,7 @@
 
 import { REPLY, REQUEST } from '../../../engine/core/envelope.ts';
 import type { LogLevel, StopReason } from '../../../protocol/actor.ts';
+import type { Evidence } from '../../../protocol/evidence.ts';
 import type { LineLogged, RecordedMessage, TraceRecord } from '../../../protocol/trace/records.ts';
 import type { IndexedRecord } from '../../../replay/walk/record-index.ts';
 import type { RecordSequence } from '../../diagram/diagram-source.ts';
@@ -79,13 +80,17 @@ export class EmbeddedRecords implements RecordSequence {
       const [reason, ...error] = topic.split(': ');
       return { what: type, address, reason: reason as StopReason, error: error.join(': ') };
     }
-    const level = type.slice('log.'.length) as LogLevel;
+    const content = this.#contentOf(row);
+    if (type === 'evidence.reported' && typeof content === 'object')
+      return { what: type, address, evidence: { type: topic, ...content } as Evidence };
+    // Evidence whose content was too long to be kept is only shown.
+    const level = type === 'evidence.reported' ? 'debug' : (type.slice('log.'.length) as LogLevel);
     return {
       what: 'line.logged',
       address,
       level,
       message: topic,
-      fields: this.#contentOf(row) as LineLogged['fields'],
+      fields: content as LineLogged['fields'],
     };
   }
 

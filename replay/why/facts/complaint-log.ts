@@ -1,6 +1,6 @@
 /** What the processes of a run have said: their decisions, and their complaints in logs, in replies, and before they exited. */
 
-import { programLogged } from '../../../protocol/container-program.ts';
+import type { Evidence } from '../../../protocol/evidence.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { ProcessExited } from '../../../protocol/messages/container.ts';
 import type { Packet } from '../../../protocol/messages/network.ts';
@@ -8,6 +8,7 @@ import { addToSet } from '../../../protocol/multimap.ts';
 import { refusalMessage } from '../../../protocol/rest/logged-refusal.ts';
 import { type DecisionNote, decisionNote } from '../../../protocol/trace/decision-notes.ts';
 import type { LineLogged, RecordedMessage, TraceRecord } from '../../../protocol/trace/records.ts';
+import { lineOfEvidence } from '../../../protocol/words/evidence-words.ts';
 import { lastWordsOf } from '../../../story/play/warnings/crash-logs.ts';
 import type { CurrentRecord, Sighting } from './sightings.ts';
 
@@ -20,8 +21,10 @@ export const lastLineMessage = 'last line';
 /** That of an HTTP error for a client outside of pods, and that of an error that one component returns to another. */
 export const errorResponseMessage = 'error response';
 export const errorReplyMessage = 'error reply';
+/** That of a line that a user's program has written. */
+export const programLineMessage = 'program line';
 /** The lines of the level `debug` that tell of a failure. */
-const debugMessages = new Set([refusalMessage, programLogged, 'request failed', 'packet dropped', 'sync failed']);
+const debugMessages = new Set([refusalMessage, 'request failed', 'packet dropped', 'sync failed']);
 /** The most complaints that are kept with one message. */
 const complaintsMax = 20_000;
 
@@ -40,11 +43,18 @@ export class ComplaintLog {
 
   handleRecord(record: TraceRecord): void {
     if (record.what === 'message.sent') this.#handleSent(record.message);
+    else if (record.what === 'evidence.reported') this.#handleEvidence(record.address, record.evidence);
     else if (record.what === 'line.logged' && record.message === decisionNote) this.#addDecision(record);
     else if (record.what === 'line.logged' && (record.level !== 'debug' || debugMessages.has(record.message))) {
       const { address, level, message, fields } = record;
       this.#add({ address, message, fields, isInfo: level === 'info' });
     }
+  }
+
+  #handleEvidence(address: string, evidence: Evidence): void {
+    const { level, message, fields } = lineOfEvidence(evidence);
+    if (evidence.type === 'program.logged') this.#add({ address, message: programLineMessage, fields });
+    else if (level !== 'debug') this.#add({ address, message, fields, isInfo: level === 'info' });
   }
 
   #handleSent({ type, from: address, to, body }: RecordedMessage): void {

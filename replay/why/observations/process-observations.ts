@@ -1,7 +1,6 @@
 /** What the processes of a run show: refused requests, failed calls, and lines of their logs. */
 
 import { describeFields } from '../../../deploy/log/actor-names.ts';
-import { programLogged } from '../../../protocol/container-program.ts';
 import { findResource } from '../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { type LoggedRefusal, refusalMessage } from '../../../protocol/rest/logged-refusal.ts';
@@ -9,7 +8,13 @@ import { nodeOf } from '../../../protocol/subjects.ts';
 import { describeWrite } from '../../../protocol/text/api-writes.ts';
 import { describeFailure } from '../explain/tries.ts';
 import { type FailedApiRequest, isRoutine } from '../facts/api-outcomes.ts';
-import { type Complaint, errorReplyMessage, errorResponseMessage, lastLineMessage } from '../facts/complaint-log.ts';
+import {
+  type Complaint,
+  errorReplyMessage,
+  errorResponseMessage,
+  lastLineMessage,
+  programLineMessage,
+} from '../facts/complaint-log.ts';
 import { uidOfWorker } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import type { Try } from '../facts/try-log.ts';
@@ -92,7 +97,7 @@ function observeComplaint(facts: RunFacts, { address, message, fields = {}, atMs
       return observe('network', weights.refusal, `The kernel of ${nodeOf(address)} logged: ${fields.why}`);
     case lastLineMessage:
       return observe('log', weights.problem, `${who} exited after it logged: ${fields.text}`);
-    case programLogged:
+    case programLineMessage:
       return observe('log', weights.notable, `${who} logged: ${fields.text}`);
     default: {
       // A controller's sync also fails for a conflict, and an Event or a refusal mostly has the same error.

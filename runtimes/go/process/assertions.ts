@@ -1,7 +1,7 @@
 /** Passes the assertions of a Go program on to the run. One that fails counts as a panic, but the program goes on. */
 
 import { reportOmission } from '../../../protocol/assumptions.ts';
-import { type ProgramAssertion, programAsserted } from '../../../protocol/program-assertions.ts';
+import type { ProgramAssertion } from '../../../protocol/program-assertions.ts';
 import { logPanic } from '../../process/panics.ts';
 import { assertionModule } from '../build/module-edits.ts';
 import type { GoProcess } from './state.ts';
@@ -28,7 +28,7 @@ export function reportAssertions(process: GoProcess, reports: readonly Assertion
     process.print(`${`${text} ${details}`.trim()}\n`, 'stderr');
     logPanic(process, { text, stack: describeFrames(frames), isAssertion: true, words: `${message} ${details}` });
   }
-  if (assertions.length > 0) process.actor.log('debug', programAsserted, { assertions });
+  if (assertions.length > 0) process.actor.report({ type: 'program.asserted', assertions });
 }
 
 function reportLeftOut({ actor }: GoProcess, file: string): void {

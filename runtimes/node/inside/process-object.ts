@@ -69,10 +69,14 @@ function reportUncaught(error: Internal): void {
     ? '\nThe image has the installed packages that the program imports or lists in its "dependencies": run npm install.\n'
     : '';
   tell('print', 'stderr', `${isError ? '' : 'Uncaught '}${inspect(error)}\n${hint}\nNode.js ${process.version}\n`);
+  if (error?.code === refusalCode) {
+    tell('uncaughtRefusal', String(error.message).slice(0, panicLengthMax).split('\n', 1).join());
+    return;
+  }
   const [line = ''] = (isError ? `${error.name}: ${error.message || error.code}` : inspect(error)).split('\n', 1);
   const stack = callsIn(error?.stack).map(({ name, path, line }) => `${name} (${path.split('/').at(-1)}:${line})`);
   const words = isError ? wordsOf(error) : inspect(error);
-  tell('panic', { text: `uncaught ${line.slice(0, panicLengthMax)}`, stack, words }, error?.code === refusalCode);
+  tell('panic', { text: `uncaught ${line.slice(0, panicLengthMax)}`, stack, words });
 }
 
 /** Returns what an error and its causes say. Drivers keep those under many names: `cause`, `errors`, `parent`, `reason`. */

@@ -1,7 +1,7 @@
 /** One step of a Node.js process: its calls are answered until it is idle, and then its frames are carried out. */
 
 import { decodeBytes } from '../../../protocol/byte-text.ts';
-import { type StatechartStep, statechartStepped } from '../../../protocol/program-statecharts.ts';
+import type { StatechartStep } from '../../../protocol/program-statecharts.ts';
 import { FileCalls, killedCode } from '../../process/files/file-calls.ts';
 import type { Frame } from '../../process/network/frames.ts';
 import { carryOut } from '../../process/network/network.ts';
@@ -128,11 +128,14 @@ export class NodeStep implements Notices, Questions {
 
   statechart(step: StatechartStep): void {
     const { actor, input } = this.#process;
-    actor.log('debug', statechartStepped, { pod: input.pod, ...step });
+    actor.report({ type: 'statechart.stepped', pod: input.pod, ...step });
   }
 
-  panic(panic: RaisedError, isRefusal: boolean): void {
-    if (isRefusal) reportAssumedCrash(this.#process, panic.text.replace(/^uncaught Error: /, ''));
-    else logPanic(this.#process, panic);
+  panic(panic: RaisedError): void {
+    logPanic(this.#process, panic);
+  }
+
+  uncaughtRefusal(what: string): void {
+    reportAssumedCrash(this.#process, what);
   }
 }

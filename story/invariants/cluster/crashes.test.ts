@@ -1,7 +1,7 @@
 /** Which crashes and failed assertions fail a run. */
 
 import { expect, test } from 'vitest';
-import { programPanicked } from '../../../protocol/container-program.ts';
+import type { ProgramPanic } from '../../../protocol/evidence.ts';
 import type { Story } from '../../format/story.ts';
 import type { FaultInjection } from '../../play/fault-record.ts';
 import { Panics } from '../../play/warnings/panics.ts';
@@ -22,7 +22,8 @@ test.each<[string, boolean, Partial<Story>, FaultInjection[], boolean]>([
   ['one that the story expects', true, { expect: [{ panics: {} }] }, [], false],
 ])('%s', (_, isAssertion, story, faults, fails) => {
   const panics = new Panics();
-  const panic = {
+  const panic: ProgramPanic = {
+    type: 'program.panicked',
     pod: 'db-0',
     text: 'Always "the balance is positive"',
     stack: [],
@@ -30,6 +31,6 @@ test.each<[string, boolean, Partial<Story>, FaultInjection[], boolean]>([
     isDiskError: true,
     ...(isAssertion && { isAssertion }),
   };
-  panics.handleLog('c.node.n1', programPanicked, panic, 5000);
+  panics.add('c.node.n1', panic, 5000);
   expect(findCrash(panics, faults, story as Story)?.atMs).toBe(fails ? 5000 : undefined);
 });

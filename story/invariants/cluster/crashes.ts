@@ -1,6 +1,5 @@
 /** What users' programs owe in every run: they do not crash, and their assertions hold. For the Antithesis SDK, one false `Always` breaks its property. */
 
-import { programAsserted } from '../../../protocol/program-assertions.ts';
 import type { Story } from '../../format/story.ts';
 import type { FaultInjection } from '../../play/fault-record.ts';
 import { describePanic, type Panics } from '../../play/warnings/panics.ts';
@@ -18,8 +17,8 @@ export const assertionsHold: Invariant = {
   checks:
     'no `Always` of the Antithesis SDK is false, and no `Unreachable` is reached, unless a disk error explains it',
   watch: (_context, { checked }) => ({
-    logged(_address, message) {
-      if (message === programAsserted) checked();
+    reported(_address, { type }) {
+      if (type === 'program.asserted') checked();
     },
   }),
 };

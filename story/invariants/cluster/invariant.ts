@@ -2,6 +2,7 @@
 
 import type { EndedActor, SpawnedActor } from '../../../engine/core/recorder.ts';
 import type { ClientEvent } from '../../../protocol/client-events.ts';
+import type { Evidence } from '../../../protocol/evidence.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ClientRuns } from '../clients/client-runs.ts';
 import type { CommittedLog } from './committed-log.ts';
@@ -50,6 +51,8 @@ export interface InvariantHooks {
   ended?(death: EndedActor): void;
   /** Called for each line in the log of an actor. */
   logged?(address: string, message: string, fields: Readonly<Record<string, unknown>> | undefined): void;
+  /** Called for the evidence that actors report. */
+  reported?(address: string, evidence: Evidence): void;
   /** Called for each event of the clients of an adapter. `clients` includes it already. */
   clientEvent?(address: string, event: ClientEvent): void;
   /** Handlers for delivered messages, by message type. */

@@ -4,7 +4,6 @@ import { firstOpenSecond, openRequestTimes, type TrafficState } from '../../../a
 import { findHollowRequest } from '../../../cluster/hollow-requests.ts';
 import type { Recorder, SpawnedActor } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
-import { omissionMessage } from '../../../protocol/assumptions.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { isEventResource } from '../../../protocol/kubernetes/kinds/events/event-v1.ts';
 import type { Message } from '../../../protocol/message.ts';
@@ -120,12 +119,13 @@ export class HostObserver {
       },
       dropped: (_message, address) => {
         const omission = findHollowRequest(this.#engine, address);
-        if (omission) this.add({ is: 'logged', address, level: 'debug', text: omissionMessage, fields: { omission } });
+        if (omission) this.add({ is: 'reported', address, evidence: { type: 'omission.found', omission } });
       },
       timerFired: touch,
       logged: (address, level, text, fields) => {
         if (!isTraceNote(text)) this.add({ is: 'logged', address, level, text, fields });
       },
+      reported: (address, evidence) => this.add({ is: 'reported', address, evidence }),
       faultReported: (what, _atMs, boundary) => this.add({ is: 'fault', what, boundary }),
     };
   }

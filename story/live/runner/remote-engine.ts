@@ -232,6 +232,7 @@ function tell(recorder: Recorder, event: TimedEvent['event'], atMs: number): voi
   else if (event.is === 'delivered') recorder.delivered?.(event.message, event.receiver, atMs, () => undefined);
   else if (event.is === 'stepped') recorder.stepped?.(event.address, { type: '' }, true, event.value, atMs);
   else if (event.is === 'logged') recorder.logged?.(event.address, event.level, event.text, event.fields, atMs);
+  else if (event.is === 'reported') recorder.reported?.(event.address, event.evidence, atMs);
   else if (event.is === 'fault') recorder.faultReported?.(event.what, atMs, event.boundary);
 }
 

@@ -1,6 +1,5 @@
 /** Keeps the last lines that crashed containers have printed, since a story has no `kubectl logs`. */
 
-import { programLogged } from '../../../protocol/container-program.ts';
 import { findCrashReason } from '../../../protocol/crash-reason.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ProcessExited } from '../../../protocol/messages/container.ts';
@@ -43,8 +42,8 @@ export class CrashLogs {
   /** The containers in which a user's program has printed something. */
   private readonly ownPrograms = new Set<string>();
 
-  handleLog(address: string, message: string): void {
-    if (message === programLogged) this.ownPrograms.add(address);
+  noteOwnProgram(address: string): void {
+    this.ownPrograms.add(address);
   }
 
   /** Handles a message that was sent. */

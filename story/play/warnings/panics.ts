@@ -1,6 +1,6 @@
 /** The panics of users' programs in a run, and whether an injected disk error explains them. */
 
-import { type PanicFile, type ProgramPanic, programPanicked } from '../../../protocol/container-program.ts';
+import type { PanicFile, ProgramPanic } from '../../../protocol/evidence.ts';
 import { diskErrorsIn, speaksOfDamage } from '../../../protocol/files/error-words.ts';
 import { nodeOf } from '../../../protocol/subjects.ts';
 import type { FaultInjection } from '../fault-record.ts';
@@ -19,9 +19,7 @@ export class Panics {
   private readonly all: SeenPanic[] = [];
   private readonly counts = new Map<string, number>();
 
-  handleLog(address: string, message: string, fields: object | undefined, atMs: number): void {
-    if (message !== programPanicked) return;
-    const panic = fields as ProgramPanic;
+  add(address: string, panic: ProgramPanic, atMs: number): void {
     const place = `${panic.pod} ${panic.stack}`;
     const count = this.counts.get(place) ?? 0;
     if (count >= panicsMax) return;
@@ -38,8 +36,7 @@ export class Panics {
 /** Returns whether a panic is the error of a call that a fault has failed, or of a file that it has damaged. */
 function explains({ atMs, effects }: FaultInjection, panic: SeenPanic): boolean {
   const { text, node, pod, startedMs, files = [] } = panic;
-  // A program that is a module makes no system calls, so its exception has only its words.
-  const words = text.startsWith('exception: ') ? text : '';
+  const words = panic.isFromModule ? text : '';
   return effects.some(({ diskHarm, target, untilMs = Number.POSITIVE_INFINITY }) => {
     if (diskHarm === undefined || atMs > panic.atMs) return false;
     const names = target.split(/[ :]/);

@@ -1,7 +1,8 @@
 /** Follows a run for what its verdict does not tell: workloads that never came up, stuck clients, and crashes. */
 
+import type { Evidence } from '../../../protocol/evidence.ts';
 import type { Pod } from '../../../protocol/objects.ts';
-import { mergeAssertions, type ProgramAssertion, programAsserted } from '../../../protocol/program-assertions.ts';
+import { mergeAssertions, type ProgramAssertion } from '../../../protocol/program-assertions.ts';
 import type { AddonModule } from '../../../runtimes/modules/addon-module.ts';
 import type { RunOutcome, RunWarning } from '../../outcome.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -42,9 +43,13 @@ export class RunWarnings {
     if (why !== undefined) this.add({ name, text: describeUnchecked(claim, why), claim });
   }
 
-  handleAssertions(message: string, fields: Readonly<Record<string, unknown>> = {}): void {
-    if (message !== programAsserted) return;
-    this.assertions = mergeAssertions([...this.assertions, ...(fields.assertions as ProgramAssertion[])]);
+  /** `atMs` and `startMs` are times of the engine's clock. */
+  handleEvidence(address: string, evidence: Evidence, atMs: number, startMs: number): void {
+    if (evidence.type === 'program.logged') this.crashLogs.noteOwnProgram(address);
+    else if (evidence.type === 'program.panicked') this.panics.add(address, evidence, atMs - startMs);
+    else if (evidence.type === 'server.awaited') this.servers.handleWait(evidence, atMs);
+    else if (evidence.type === 'program.asserted')
+      this.assertions = mergeAssertions([...this.assertions, ...evidence.assertions]);
   }
 
   handlePod(view: ClusterView, now: Pod | undefined, before: Pod | undefined): void {

@@ -1,7 +1,7 @@
 /** Finds the databases and brokers that users' programs have asked for at their start, and that none has ever reached. */
 
 import { dataServerPorts } from '../../../actors/programs/catalogue.ts';
-import { type AwaitedServerNote, serverAwaited } from '../../../protocol/container-program.ts';
+import type { ServerAwaited } from '../../../protocol/evidence.ts';
 import type { RunWarning } from '../../outcome.ts';
 import { servingMsMin } from './workload-histories.ts';
 
@@ -10,11 +10,9 @@ const optionalName = /otel|otlp|telemetry|statsd|metric|jaeger|zipkin|datadog|se
 
 export class UnreachedServers {
   /** Who has first asked for each server and when, or null once any process has reached it. */
-  private readonly servers = new Map<AwaitedServerNote['server'], { pod: string; atMs: number } | null>();
+  private readonly servers = new Map<ServerAwaited['server'], { pod: string; atMs: number } | null>();
 
-  handleLog(message: string, fields: object | undefined, atMs: number): void {
-    if (message !== serverAwaited) return;
-    const { server, pod, isOver } = fields as AwaitedServerNote;
+  handleWait({ server, pod, isOver }: ServerAwaited, atMs: number): void {
     if (isOver) this.servers.set(server, null);
     else if (!this.servers.has(server)) this.servers.set(server, { pod, atMs });
   }

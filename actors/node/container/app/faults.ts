@@ -1,13 +1,12 @@
 /** The faults that a container takes in any state, so that they are in force from its first call on. */
 
 import { reportOmission } from '../../../../protocol/assumptions.ts';
-import {
-  type BuffersShrink,
-  type GoroutinesInterleave,
-  type KillArm,
-  killedAfterCall,
-  type ReadsSplit,
-  type VolumesFill,
+import type {
+  BuffersShrink,
+  GoroutinesInterleave,
+  KillArm,
+  ReadsSplit,
+  VolumesFill,
 } from '../../../../protocol/messages/container.ts';
 import { programOf } from '../../../programs/process-plan.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
@@ -25,7 +24,7 @@ export function countFileCall(self: AppContainerSelf, call: string, path: string
   const { pod, config } = state.input;
   if (state.fileCallsLeft === undefined || volumePathOf(config, path) === undefined) return false;
   if (--state.fileCallsLeft !== 0) return false;
-  self.log('info', killedAfterCall, { pod, container: config.name, call: `${call} ${path}` });
+  self.report({ type: 'container.killed-after-call', pod, container: config.name, call: `${call} ${path}` });
   self.raise({ type: 'process.exit', body: { exitCode: 137 } });
   return true;
 }

@@ -23,7 +23,7 @@ const returnsText = ['read', 'dequeue'];
 /** A mistake in the adapter, which is no failure of the server. */
 function reject(what: string): never {
   tell('print', 'stderr', `${what}\n`);
-  tell('panic', { text: what, stack: [], words: '' }, false);
+  tell('panic', { text: what, stack: [], words: '' });
   return exit(1);
 }
 

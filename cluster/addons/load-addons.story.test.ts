@@ -174,6 +174,9 @@ describe('while its actor runs', () => {
   test.each([
     ['let total = 0;', 'total += 1'],
     ['const total = new Set<number>();', 'total.add(1)'],
+    ['const total = new Map<number, number>();', 'total.getOrInsert(1, 1)'],
+    ['const total = new Map<number, number>();', 'total.getOrInsertComputed(1, () => 1)'],
+    ['const total = [1, 2];', 'total.copyWithin(0, 1)'],
     ['const total = { of: { pods: 0 } };', 'total.of.pods++'],
   ])('%s is no place for state', (top, action) => {
     expect(poke(source({ top, action })).error).toContain('addon.ts:8: changes "total", a variable of the module');

@@ -48,7 +48,8 @@ interface Babel {
 }
 
 /** The methods that change an array, a Map or a Set. */
-const changingMethods = /^(push|pop|shift|unshift|splice|sort|reverse|fill|set|add|delete|clear)$/;
+const changingMethods =
+  /^(push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin|set|getOrInsert|getOrInsertComputed|add|delete|clear)$/;
 
 /** Makes the plugin for a file. */
 export function sourceChecks(file: string, report: (mistakes: Mistake[]) => void, isProgram: boolean) {

@@ -47,7 +47,7 @@ const binaryTag: ScalarTag = {
   tag: 'tag:yaml.org,2002:binary',
   resolve(text, refuse) {
     try {
-      return decodeBytes(Uint8Array.from(atob(text), (character) => character.charCodeAt(0)));
+      return decodeBytes(Uint8Array.fromBase64(text));
     } catch {
       refuse('a !!binary value must be base64');
       return text;

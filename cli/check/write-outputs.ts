@@ -54,9 +54,10 @@ export function printResult(report: ComparedReport, effects: CheckEffects, optio
 /** Returns data whose paths are relative to the current folder, or for an example to the package. */
 function withShortPaths<Data>(data: Data): Data {
   const folders = [`${packageFolder}/examples/`, `${process.cwd()}/`];
-  const [examples, here] = folders.map(
-    (folder) => new RegExp(`(?<![^\\s(])${folder.replace(/[^\w/]/g, '\\$&')}`, 'g'),
-  ) as [RegExp, RegExp];
+  const [examples, here] = folders.map((folder) => new RegExp(`(?<![^\\s(])${RegExp.escape(folder)}`, 'g')) as [
+    RegExp,
+    RegExp,
+  ];
   const shorten = (key: string, value: unknown) =>
     key === 'story'
       ? undefined

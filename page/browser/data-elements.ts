@@ -2,8 +2,7 @@
 
 /** Returns the compressed data of a script element. */
 export function bytesIn(element: Element): Uint8Array<ArrayBuffer> {
-  const text = atob(element.textContent);
-  return new Uint8Array(text.length).map((_, i) => text.charCodeAt(i));
+  return Uint8Array.fromBase64(element.textContent);
 }
 
 /** Returns the data of a script element. */

@@ -59,7 +59,7 @@ const encoder = `
     const part = new OffscreenCanvas(right - left, bottom - top);
     part.getContext('2d').putImageData(picture, -left, -top);
     const bytes = new Uint8Array(await (await part.convertToBlob({ type: 'image/webp', quality: 0.75 })).arrayBuffer());
-    const webp = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
+    const webp = bytes.toBase64();
     return { x: left, y: top, width: part.width, height: part.height, webp };
   }`;
 

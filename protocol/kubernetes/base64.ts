@@ -4,15 +4,7 @@ const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789
 
 /** Encodes the UTF-8 bytes of a string in base64. */
 export function encodeBase64(text: string): string {
-  return encodeBase64Bytes(new TextEncoder().encode(text));
-}
-
-/** Encodes bytes in base64. */
-export function encodeBase64Bytes(bytes: Uint8Array): string {
-  let binary = '';
-  // A call takes only so many arguments.
-  for (let at = 0; at < bytes.length; at += 8192) binary += String.fromCharCode(...bytes.subarray(at, at + 8192));
-  return btoa(binary);
+  return new TextEncoder().encode(text).toBase64();
 }
 
 /** Returns the number of bytes that a base64 string encodes. */
@@ -24,21 +16,14 @@ export function base64Length(encoded: string): number {
 export function decodeBase64(encoded: string): Uint8Array | undefined {
   const text = encoded.replace(/[\r\n]/g, '');
   if (text.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(text)) return undefined;
-  return bytesOf(text);
+  return Uint8Array.fromBase64(text);
 }
 
 /** Decodes base64 of UTF-8 text, as in a Secret's `data`. Invalid bytes become U+FFFD. */
 export function decodeBase64Text(encoded: string): string {
   const letters = encoded.replace(/[^A-Za-z0-9+/]/g, '');
   // One letter is less than a byte.
-  return new TextDecoder().decode(bytesOf(letters.length % 4 === 1 ? letters.slice(0, -1) : letters));
-}
-
-function bytesOf(valid: string): Uint8Array {
-  const binary = atob(valid);
-  const bytes = new Uint8Array(binary.length);
-  for (let i = 0; i < bytes.length; i++) bytes[i] = binary.charCodeAt(i);
-  return bytes;
+  return new TextDecoder().decode(Uint8Array.fromBase64(letters.length % 4 === 1 ? letters.slice(0, -1) : letters));
 }
 
 const isLetter: readonly boolean[] = Array.from({ length: 128 }, (_, code) =>
@@ -85,5 +70,5 @@ const unusual = /[\r\n]|[^AQgw]==$|[^=AEIMQUYcgkosw048]=$/;
 
 /** Returns valid base64 as the API server writes it: in one line, and without unused bits. */
 export function canonicalBase64(text: string): string {
-  return unusual.test(text) ? encodeBase64Bytes(decodeBase64(text) ?? new Uint8Array()) : text;
+  return unusual.test(text) ? (decodeBase64(text)?.toBase64() ?? '') : text;
 }

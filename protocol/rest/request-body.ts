@@ -135,8 +135,7 @@ const openingBrace = 0x7b;
 function summary(body: Uint8Array): string {
   if (body.length === 0) return '<empty>';
   const start = body.subarray(0, 30);
-  const hex = () => Array.from(start, (byte) => byte.toString(16).padStart(2, '0')).join('');
-  const shown = start[0] === openingBrace ? new TextDecoder().decode(start) : hex();
+  const shown = start[0] === openingBrace ? new TextDecoder().decode(start) : start.toHex();
   return body.length > 30 ? `${shown} ...` : shown;
 }
 

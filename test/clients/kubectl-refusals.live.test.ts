@@ -42,7 +42,7 @@ describe('kubectl prints the refusal', () => {
   ];
   it.each(cases)('%s', async (_what, line, expected) => {
     expect(await cluster.refused(line)).toMatch(
-      expected instanceof RegExp ? expected : new RegExp(expected.replaceAll(/[()[\]"$.*+?]/g, '\\$&')),
+      expected instanceof RegExp ? expected : new RegExp(RegExp.escape(expected)),
     );
   });
 

@@ -40,7 +40,7 @@ export function isLiveExcerpt(shown: readonly string[], printed: readonly string
 function matchesLine(shown: string, printed: string | undefined): boolean {
   if (printed === undefined) return false;
   if (!shown.includes(omission)) return shown === printed;
-  const parts = shown.split(omission).map((part) => part.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
+  const parts = shown.split(omission).map((part) => RegExp.escape(part));
   return new RegExp(`^${parts.join('.*')}$`).test(printed);
 }
 

@@ -96,7 +96,7 @@ export function writeHead(first: string, headers: Readonly<Record<string, string
 
 /** Returns the content of a message as the text of its bytes, and its header. */
 function bodyOf(content: string, isBase64 = false): [string, Record<string, string>] {
-  const text = isBase64 ? decodeBytes(Uint8Array.from(atob(content), (byte) => byte.charCodeAt(0))) : content;
+  const text = isBase64 ? decodeBytes(Uint8Array.fromBase64(content)) : content;
   return [text, { 'content-length': `${encodeBytes(text).length}` }];
 }
 

@@ -2,7 +2,6 @@
 
 import { md5, sha1 } from '@noble/hashes/legacy.js';
 import { sha256, sha512 } from '@noble/hashes/sha2.js';
-import { bytesToHex } from '@noble/hashes/utils.js';
 import { encodeBytes } from '../../../protocol/byte-text.ts';
 import { withoutTrailing } from '../../../protocol/cut-text.ts';
 import { archivePrograms } from './archive-programs.ts';
@@ -42,7 +41,7 @@ const fail: ShellProgram = (run) => {
 function checksumProgram(name: string, hash: (bytes: Uint8Array) => Uint8Array): ShellProgram {
   const sumOf = (run: CommandRun, text: string) => {
     spend(run, text.length / 100);
-    return bytesToHex(hash(encodeBytes(text)));
+    return hash(encodeBytes(text)).toHex();
   };
   const check: ShellProgram = (run, paths) => {
     for (const line of splitLines(run, readAll(run, paths))) {

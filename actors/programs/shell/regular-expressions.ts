@@ -1,7 +1,10 @@
 /** The regular expressions of `grep`, `sed` and `awk`. They run in linear time, and their work is counted. */
 
-import { compileGoRegExp, type GoRegExp } from '../../../protocol/kubernetes/custom-resources/schema/patterns.ts';
-import { escapeRegExp } from '../../../protocol/text/escape-regexp.ts';
+import {
+  compileGoRegExp,
+  type GoRegExp,
+  quoteGoRegExp,
+} from '../../../protocol/kubernetes/custom-resources/schema/patterns.ts';
 import { type ProcessTurn, spend } from './command-run.ts';
 import { builtinCpuMs, checkCount, checkSize, ScriptLimitError } from './script-limits.ts';
 
@@ -22,7 +25,7 @@ const patternLengthMax = 1000;
 export function compilePattern(turn: ProcessTurn, pattern: string, flags: string): LinePattern {
   checkCount(pattern.length, patternLengthMax, 'characters in a regular expression');
   const source = flags.includes('F')
-    ? escapeRegExp(pattern)
+    ? quoteGoRegExp(pattern)
     : pattern.replace(/\\.|[+?|(){}]|^\*/gs, (part) => translate(part, flags.includes('E')));
   const expression = compileGoRegExp(flags.includes('i') ? `(?i)${source}` : source);
   if (typeof expression === 'string') throw new ScriptLimitError(`the regular expression ${pattern}`);

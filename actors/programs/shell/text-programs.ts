@@ -1,7 +1,7 @@
 /** The simulated programs that work with text from files or from the standard input. Most take it piece by piece. */
 
 import { decodeBytes, encodeBytes } from '../../../protocol/byte-text.ts';
-import { decodeBase64, decodeBase64Text, encodeBase64Bytes } from '../../../protocol/kubernetes/base64.ts';
+import { decodeBase64, decodeBase64Text } from '../../../protocol/kubernetes/base64.ts';
 import { awk } from './awk.ts';
 import { type CommandRun, memoOf, noteNotRun, operands, type ShellProgram, sleepFor, spend } from './command-run.ts';
 import { appendFile, isSizeOnly, pieceBytes, readFile, sizeOfContent, writeFile } from './file-access.ts';
@@ -229,7 +229,7 @@ const base64: ShellProgram = (run, args) => {
   const isDecoding = args.includes('-d') || args.includes('--decode');
   const bytes = isDecoding ? decodeBase64(text) : encodeBytes(text);
   if (bytes === undefined) writeOutput(run, decodeBase64Text(text));
-  else writeOutput(run, isDecoding ? decodeBytes(bytes) : `${encodeBase64Bytes(bytes)}\n`);
+  else writeOutput(run, isDecoding ? decodeBytes(bytes) : `${bytes.toBase64()}\n`);
 };
 
 /** The simulated programs that work with text, by name. */

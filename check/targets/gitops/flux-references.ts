@@ -46,7 +46,7 @@ export function dataOf(pointer: Pointer, { kind, name }: JsonObject): ReferredDa
   const decode = (text: string) =>
     kind !== 'Secret' || findBase64Error(text) !== undefined
       ? text
-      : new TextDecoder().decode(Uint8Array.from(atob(text), (sign) => sign.charCodeAt(0)));
+      : new TextDecoder().decode(Uint8Array.fromBase64(text));
   const data = Object.fromEntries([
     ...Object.entries(fieldsOf(object?.data)).map(([key, value]) => [key, decode(`${value}`)]),
     ...Object.entries(fieldsOf(object?.stringData)).map(([key, value]) => [key, `${value}`]),

@@ -7,14 +7,12 @@ const unpackedMax = 20_000_000;
 export async function packValue(value: unknown): Promise<string> {
   const stream = new Blob([JSON.stringify(value)]).stream().pipeThrough(new CompressionStream('deflate-raw'));
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
-  // A call takes a limited number of arguments.
-  const signs = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
-  return btoa(signs).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  return bytes.toBase64({ alphabet: 'base64url', omitPadding: true });
 }
 
 /** Reads it again. @throws Error where a part is missing or was changed */
 export async function unpackValue(packed: string): Promise<unknown> {
-  const bytes = Uint8Array.from(atob(packed.replaceAll('-', '+').replaceAll('_', '/')), (sign) => sign.charCodeAt(0));
+  const bytes = Uint8Array.fromBase64(packed, { alphabet: 'base64url' });
   const reader = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('deflate-raw')).getReader();
   const decoder = new TextDecoder('utf-8', { fatal: true });
   let text = '';

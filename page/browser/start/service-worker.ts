@@ -49,7 +49,7 @@ async function load([path, hash]: [path: string, hash: string]): Promise<[url: s
   const response = await fetch(url, { cache: 'no-cache' });
   const content = await response.arrayBuffer();
   const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', content));
-  const found = Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  const found = digest.toHex();
   if (found !== hash) throw new Error(`${url} does not belong to release ${release.id}`);
   // A new response, since a browser refuses one that was redirected as a page.
   return [url, new Response(content, { headers: { 'content-type': response.headers.get('content-type') ?? '' } })];

@@ -1,9 +1,9 @@
 /** JSON Web Tokens with RS256 (RFC 7515, RFC 8017), signed and verified at once, as actors need it. */
 
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { isJsonObject } from '../../json-object.ts';
-import { decodeBase64, decodeBase64Text, encodeBase64Bytes } from '../../kubernetes/base64.ts';
+import { decodeBase64, decodeBase64Text } from '../../kubernetes/base64.ts';
 import type { PublicKey } from '../discovery/token-issuer.ts';
 
 /** The claims of a token. */
@@ -62,7 +62,7 @@ export function isSignedBy(token: string, { n, e }: PublicKey): boolean {
 /** EMSA-PKCS1-v1_5 with SHA-256, for a key of so many bytes. */
 function paddedDigest(text: string, bytes: number): bigint {
   return BigInt(
-    `0x1${'ff'.repeat(bytes - 54)}003031300d060960864801650304020105000420${bytesToHex(sha256(utf8ToBytes(text)))}`,
+    `0x1${'ff'.repeat(bytes - 54)}003031300d060960864801650304020105000420${sha256(utf8ToBytes(text)).toHex()}`,
   );
 }
 
@@ -81,15 +81,15 @@ function inverse(value: bigint, modulus: bigint): bigint {
 }
 
 function encodeNumber(value: bigint): string {
-  return encodeUrl(hexToBytes(value.toString(16).padStart(512, '0')));
+  return encodeUrl(Uint8Array.fromHex(value.toString(16).padStart(512, '0')));
 }
 
 function decodeNumber(text: string): bigint {
-  return BigInt(`0x0${bytesToHex(decodeBase64(fromUrl(text)) ?? new Uint8Array())}`);
+  return BigInt(`0x0${decodeBase64(fromUrl(text))?.toHex() ?? ''}`);
 }
 
 function encodeUrl(bytes: Uint8Array): string {
-  return encodeBase64Bytes(bytes).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  return bytes.toBase64({ alphabet: 'base64url', omitPadding: true });
 }
 
 function fromUrl(text: string): string {

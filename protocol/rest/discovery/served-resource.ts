@@ -1,7 +1,6 @@
 /** A resource in one version, with the names and verbs that discovery and OpenAPI show. */
 
 import { sha256 } from '@noble/hashes/sha2.js';
-import { encodeBase64Bytes } from '../../kubernetes/base64.ts';
 import { apiVersionOf, type ResourceKind } from '../../kubernetes/resources.ts';
 import { type Subresource, subresourcesOf, verbsOf } from '../../kubernetes/served-verbs.ts';
 import { memoizeByObject } from '../../memoize.ts';
@@ -53,5 +52,5 @@ function storedForm(kind: ResourceKind): string {
  * Hashes `group/version/Kind` as apiserver's `discovery.StorageVersionHash` does: the first 8 bytes of SHA-256 in base 64.
  */
 export function storageVersionHash(groupVersionKind: string): string {
-  return encodeBase64Bytes(sha256(new TextEncoder().encode(groupVersionKind)).subarray(0, 8));
+  return sha256(new TextEncoder().encode(groupVersionKind)).subarray(0, 8).toBase64();
 }

@@ -151,7 +151,7 @@ export class ValueMirror {
 
   /** Typed arrays cannot change their length, so one that has done so is replaced, in all that hold it. */
   #fillBytes(object: MirroredObject): void {
-    const { buffer } = Uint8Array.from(atob(object.parts[0] as string), (one) => one.charCodeAt(0));
+    const { buffer } = Uint8Array.fromBase64(object.parts[0] as string);
     const { label, value } = object;
     if (ArrayBuffer.isView(value) && value.byteLength === buffer.byteLength) {
       new Uint8Array(value.buffer).set(new Uint8Array(buffer));

@@ -27,7 +27,7 @@ export const inClusterClient = defineProgram<undefined, number>({
   onTimer(process, intervalMs) {
     const { KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT } = process.env;
     const authorization = authorizationOf(process) ?? '';
-    const hash = btoa(String.fromCharCode(...sha256(utf8ToBytes(`salt|${authorization}`))));
+    const hash = sha256(utf8ToBytes(`salt|${authorization}`)).toBase64();
     klog(process, 'main.go:79', 'calling /healthz');
     klog(process, 'main.go:96', `authz_header=${hash.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')}`);
     const url = `https://${KUBERNETES_SERVICE_HOST}:${KUBERNETES_SERVICE_PORT}/healthz`;

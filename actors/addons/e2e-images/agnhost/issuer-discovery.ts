@@ -1,7 +1,7 @@
 /** `agnhost test-service-account-issuer-discovery` verifies a mounted token by the OpenID documents of its issuer. */
 
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { defineProgram, type Process } from '../../../programs/program.ts';
 import { readFlags } from '../go-flags.ts';
 import { fatal, goLog } from '../go-log.ts';
@@ -59,16 +59,16 @@ function fetchDocument(process: Process<Validation, Document>, url: string, docu
   if (authorization !== undefined) process.call({ url, headers: { authorization }, timeoutMs: 30_000 }, document);
 }
 
-function decode(text: string): string {
-  return atob(text.replaceAll('-', '+').replaceAll('_', '/'));
+function decode(text: string): Uint8Array {
+  return Uint8Array.fromBase64(text, { alphabet: 'base64url' });
 }
 
 function claimsOf(token: string): { iss: string; aud: string[]; exp: number } {
-  return JSON.parse(decode(token.split('.')[1] ?? ''));
+  return JSON.parse(new TextDecoder().decode(decode(token.split('.')[1] ?? '')));
 }
 
 function numberOf(text: string): bigint {
-  return BigInt(`0x0${bytesToHex(Uint8Array.from(decode(text), (letter) => letter.charCodeAt(0)))}`);
+  return BigInt(`0x0${decode(text).toHex()}`);
 }
 
 /** Verifies RS256 (RFC 8017, section 8.2.2). */
@@ -78,7 +78,7 @@ function isSignedBy(token: string, { n, e }: { n: string; e: string }): boolean 
   const modulus = numberOf(n);
   let opened = 1n;
   for (const bit of numberOf(e).toString(2)) opened = (opened * opened * (bit === '1' ? signature : 1n)) % modulus;
-  const digest = bytesToHex(sha256(utf8ToBytes(token.slice(0, end))));
+  const digest = sha256(utf8ToBytes(token.slice(0, end))).toHex();
   return (
     opened.toString(16) === `1${'ff'.repeat(decode(n).length - 54)}003031300d060960864801650304020105000420${digest}`
   );

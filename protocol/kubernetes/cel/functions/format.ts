@@ -60,7 +60,7 @@ function hex(value: Value, integer: Value): string {
   if (typeof integer === 'bigint') return integer.toString(16);
   const bytes = typeof value === 'string' ? Bytes.fromText(value) : value;
   if (!(bytes instanceof Bytes)) return unsupportedVerb('hex', value);
-  return bytes.octets.map((octet) => octet.toString(16).padStart(2, '0')).join('');
+  return Uint8Array.from(bytes.octets).toHex();
 }
 
 /** Returns the text of any value, including the contents of lists and maps. */

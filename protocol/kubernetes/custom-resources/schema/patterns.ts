@@ -67,6 +67,11 @@ export function compileGoRegExp(pattern: string): GoRegExp | string {
   return expression;
 }
 
+/** Returns a pattern that matches exactly a text, as Go's `QuoteMeta`. Go lacks some escapes of `RegExp.escape`. */
+export function quoteGoRegExp(text: string): string {
+  return RE2JS.quote(text);
+}
+
 function compile(pattern: string): GoRegExp | string {
   try {
     return new GoRegExp(pattern);

@@ -7,7 +7,6 @@ import type { Engine } from '../engine/engine.ts';
 import { copyWith } from '../protocol/copy-object.ts';
 import { hollowNodeKind, isHollow } from '../protocol/hollow-nodes.ts';
 import { byteCount, cpuMilli } from '../protocol/kubernetes/quantity.ts';
-import { getOrCreate } from '../protocol/memoize.ts';
 import type { NodeConfig } from '../protocol/node-config.ts';
 import {
   clientAddress,
@@ -85,7 +84,7 @@ export class Cluster {
 
   /** Returns the settings of all components in a version of Kubernetes. */
   configsOf(version = newestVersion): ComponentConfigs {
-    return getOrCreate(this.#configs, version, () =>
+    return this.#configs.getOrInsertComputed(version, () =>
       parseSettings(this.spec.settings, version, this.#components.flags),
     );
   }

@@ -37,7 +37,6 @@ import { traffic } from '../actors/outside/traffic/actor.ts';
 import { user } from '../actors/outside/user/actor.ts';
 import type { ActorDefinition } from '../protocol/actor.ts';
 import { FlagError, type Flags, type FlagValues, parseFlags } from '../protocol/flags.ts';
-import { getOrCreate } from '../protocol/memoize.ts';
 import { closestWord } from '../protocol/spelling.ts';
 import { defaultsOfVersion } from '../protocol/versions.ts';
 import type { AddonModule } from '../runtimes/modules/addon-module.ts';
@@ -113,7 +112,7 @@ const known = new Map<string, Components>();
  */
 export function componentsOf(modules: readonly AddonModule[] = []): Components {
   const key = modules.map(({ hash, names }) => `${hash} ${names}`).join();
-  return getOrCreate(known, key, () => {
+  return known.getOrInsertComputed(key, () => {
     if (modules.length === 0) return componentsWith([], scheduler);
     const { addons, definitions, flags } = componentsOf();
     const components = [...Object.keys(flags), ...addons.map(({ name }) => name)];

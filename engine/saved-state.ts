@@ -7,7 +7,6 @@
  * WeakMap, use `SavableWeakMap`.
  */
 
-import { getOrCreate } from '../protocol/memoize.ts';
 import { Envelope } from './core/envelope.ts';
 import { type SavedObject, SavesItself } from './saves-itself.ts';
 
@@ -18,7 +17,7 @@ const keptByEngine = new WeakMap<object, object[]>();
 
 /** Returns the objects that only functions of a run know. They are a root of its state. */
 export function keptOf(engine: object): object[] {
-  return getOrCreate(keptByEngine, engine, () => []);
+  return keptByEngine.getOrInsert(engine, []);
 }
 
 /** Returns an object that only a function will know, and adds it to the state of a run. */

@@ -1,7 +1,5 @@
 /** What an actor declares so that a run with `fastForward` can leave out its repetitions, and how such a run logs it. */
 
-import { getOrCreate } from './memoize.ts';
-
 /** A timer that repeats without changing anything. */
 export interface Repetition {
   /** Its period. */
@@ -94,7 +92,7 @@ const delays = new Map<string, string>();
 
 /** Returns the name of a timer's delay. XState names the timer `xstate.after.<delay>.<state>`. */
 export function delayOf(timer: string): string {
-  return getOrCreate(delays, timer, () => timer.split('.')[2] ?? '');
+  return delays.getOrInsertComputed(timer, () => timer.split('.')[2] ?? '');
 }
 
 /** The messages of the log lines. `ended` has the fields `skippedMs` and `why`, and `refused` has `why`. */

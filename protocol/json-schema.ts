@@ -5,7 +5,6 @@
 
 import { ownField } from './copy-object.ts';
 import { isJsonObject } from './json-object.ts';
-import { getOrCreate } from './memoize.ts';
 
 /** The part of JSON Schema that Troupe's schemas use. */
 export interface SchemaPart {
@@ -125,5 +124,5 @@ function hasType(value: unknown, type: string): boolean {
 const patterns = new Map<string, RegExp>();
 
 function patternOf(pattern: string): RegExp {
-  return getOrCreate(patterns, pattern, () => new RegExp(pattern, 'u'));
+  return patterns.getOrInsertComputed(pattern, () => new RegExp(pattern, 'u'));
 }

@@ -46,19 +46,6 @@ export function memoizeItems<Owner extends object, Item extends object, Answer>(
   };
 }
 
-/** Returns the value of a key. A missing one is created and stored first; it must not be undefined. */
-export function getOrCreate<Key, Value>(
-  map: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
-  key: Key,
-  create: () => NoInfer<Value>,
-): Value {
-  const known = map.get(key);
-  if (known !== undefined) return known;
-  const value = create();
-  map.set(key, value);
-  return value;
-}
-
 /** Returns whether two lists have the very same items, in the same order. */
 export function hasSameItems(a: readonly unknown[], b: readonly unknown[]): boolean {
   return a.length === b.length && a.every((item, i) => item === b[i]);

@@ -24,10 +24,3 @@ export function removeFrom<Key, Member>(
   group?.delete(member);
   if (group?.size === 0) groups.delete(key);
 }
-
-/** Groups items by a key, in the order of their first occurrence. */
-export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) appendTo(groups, keyOf(item), item);
-  return groups;
-}

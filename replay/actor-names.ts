@@ -3,7 +3,6 @@
  * in its place: `c.node.node-1.pod.web-a.container.web`.
  */
 
-import { getOrCreate } from '../protocol/memoize.ts';
 import type { EndpointSlice, Pod } from '../protocol/objects.ts';
 import { closestWord } from '../protocol/spelling.ts';
 import { escapeToken } from '../protocol/subjects.ts';
@@ -125,7 +124,10 @@ export class ActorNames {
       const slice = (body as { object?: EndpointSlice } | undefined)?.object;
       if (slice?.kind !== 'EndpointSlice' || (namespace ?? slice.metadata.namespace) !== slice.metadata.namespace)
         continue;
-      const uids = getOrCreate(services, slice.metadata.labels?.['kubernetes.io/service-name'] ?? '', () => new Set());
+      const uids = services.getOrInsertComputed(
+        slice.metadata.labels?.['kubernetes.io/service-name'] ?? '',
+        () => new Set(),
+      );
       for (const { targetRef } of slice.endpoints ?? []) if (targetRef?.uid !== undefined) uids.add(targetRef.uid);
     }
     const found = services.get(name);

@@ -16,7 +16,6 @@ import { wordForTest } from '../lab/controller/report.ts';
 import { compareLabs } from '../lab/runs/compare/comparison.ts';
 import { trialThatLost, trialWith } from '../lab/runs/compare/testing/made-up-trials.ts';
 import { runOnce } from '../lab/runs/trial/run-once.ts';
-import { getOrCreate } from '../protocol/memoize.ts';
 import { deployment, service } from '../story/assumptions/testing/small-app.ts';
 import type { ConditionFields } from '../story/format/condition-fields.ts';
 import { loadStory } from '../story/load-story.ts';
@@ -206,7 +205,7 @@ function outcomeOf(story: keyof typeof stories): RunOutcome {
     rows
       .filter((row) => row.story === story)
       .map(({ condition, title }) => ({ ...condition, say: `${field} ${title}` }));
-  return getOrCreate(outcomes, story, () =>
+  return outcomes.getOrInsertComputed(story, () =>
     play({ name: story, ...stories[story], expect: claimsUnder('expect'), always: claimsUnder('always') }),
   );
 }
@@ -247,7 +246,7 @@ describe('other claims', () => {
     ['eventually', 'warns: there never was a Service wbe'],
     ['mine: calm', 'warns: there never were any jobs.batch'],
   ])('%s', (claim, result) => {
-    const outcome = getOrCreate(outcomes, story.name, () => play(story));
+    const outcome = outcomes.getOrInsertComputed(story.name, () => play(story));
     expect([outcome.passed, resultOf(outcome, claim)]).toEqual([true, result]);
   });
 

@@ -1,7 +1,6 @@
 /** The faults of a recorded run, with the time at which each began and ended. */
 
 import type { EngineCommand, EngineInput, RecordedInput } from '../engine/core/engine-input.ts';
-import { getOrCreate } from '../protocol/memoize.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
 import { isCrashOrRestart, withoutRepeats } from './fault-repeats.ts';
 import { atOnceMs, type CommandInput, type FaultReport, FaultReports, inputsOf, isOfStory } from './fault-reports.ts';
@@ -58,7 +57,7 @@ export class FaultSpans {
     const found = new Map<RecordedInput, FaultSpan[]>();
     for (const span of this.#spans) {
       const shown = this.#spanOf(span);
-      for (const input of this.#inputsOf(span)) getOrCreate(found, input, () => []).push(shown);
+      for (const input of this.#inputsOf(span)) found.getOrInsert(input, []).push(shown);
     }
     for (const span of this.#spans)
       if (span.input !== undefined && !found.has(span.input)) found.set(span.input, [this.#spanOf(span)]);
@@ -120,7 +119,7 @@ export class FaultSpans {
 
   #followEffect(input: CommandInput, host: string, atMs: number): void {
     const { deed } = input;
-    if (endsWithActor(input)) getOrCreate(this.#injected, String(deed.args[0]), () => []).push(input);
+    if (endsWithActor(input)) this.#injected.getOrInsert(String(deed.args[0]), []).push(input);
     // The records of a host may begin after its first faults, so only those of a whole run can be counted.
     else if (host === '' && ['cut', 'fault', 'intercept'].includes(deed.do)) this.#numbered.push(input);
     else if (deed.do === 'lift') this.#endsMs.set(this.#liftedBy(input), atMs);
@@ -175,7 +174,7 @@ export class FaultSpans {
         spec: fault,
         isOfStory: isOfStory(report),
       });
-    getOrCreate(this.#reportsOf, this.#open.get(id) as Span, () => []).push(report);
+    this.#reportsOf.getOrInsert(this.#open.get(id) as Span, []).push(report);
   }
 
   #handleFault(what: string, input: RecordedInput, atMs: number, unnamed: Span[]): void {

@@ -4,7 +4,6 @@
 
 import { findByAnyName, groupResource, type ResourceKind } from '../protocol/kubernetes/resources.ts';
 import { collectionPrefix } from '../protocol/kubernetes/storage/storage-keys.ts';
-import { getOrCreate } from '../protocol/memoize.ts';
 import { StarPattern } from '../protocol/star-pattern.ts';
 
 /** The searched API object; several where the name has a `*` or is missing. */
@@ -66,7 +65,7 @@ export class ObjectMentions {
     const part = value as BodyPart;
     // For the many small parts of an object, remembering a result costs more than finding it again.
     if (part.metadata === undefined) return this.#search(part, outerNamespace);
-    return getOrCreate(this.#results, part, () => this.#search(part, outerNamespace));
+    return this.#results.getOrInsertComputed(part, () => this.#search(part, outerNamespace));
   }
 
   #search(part: BodyPart, outerNamespace: unknown): boolean {

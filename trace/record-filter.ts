@@ -1,6 +1,5 @@
 /** Selects records of a trace by time, by actor, by the type of the message and by the API object that it concerns. */
 
-import { getOrCreate } from '../protocol/memoize.ts';
 import { StarPattern } from '../protocol/star-pattern.ts';
 import { matchesSubject } from '../protocol/subjects.ts';
 import type { RecordedMessage, TraceRecord } from '../protocol/trace/records.ts';
@@ -68,6 +67,6 @@ export function recordAddresses(record: TraceRecord): string[] {
 function memoize(test: (text: string) => boolean): (text: string) => boolean {
   const results = new Map<string, boolean>();
   return (text) => {
-    return getOrCreate(results, text, () => test(text));
+    return results.getOrInsertComputed(text, () => test(text));
   };
 }

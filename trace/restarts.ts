@@ -1,6 +1,5 @@
 /** Finds the processes of a recorded run that crashed or were restarted. */
 
-import { getOrCreate } from '../protocol/memoize.ts';
 import { isProcess } from '../protocol/subjects.ts';
 import type { ActorEnded, ActorSpawned, TraceRecord } from '../protocol/trace/records.ts';
 
@@ -56,7 +55,7 @@ export class RestartCounter {
   }
 
   #processOf({ address, kind }: ActorSpawned | ActorEnded): ProcessRecord {
-    return getOrCreate(this.#processes, address, () => ({
+    return this.#processes.getOrInsertComputed(address, () => ({
       kind,
       pod: undefined,
       restarts: 0,

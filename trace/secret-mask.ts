@@ -1,6 +1,5 @@
 /** Hides the values of Secrets in what is made to be shown or shared: in the Secrets, and where containers have copies. */
 
-import { getOrCreate } from '../protocol/memoize.ts';
 import { replaceUrlPasswords } from '../protocol/text/url-passwords.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
 import { messageOf } from './record-filter.ts';
@@ -127,7 +126,7 @@ export class SecretMask {
     if (isAboutSecrets(fields)) return this.#hideFields(fields, 'secret');
     if (fields.metadata === undefined || fields.kind === undefined) return this.#hideFields(fields, place);
     // Many messages share one API object.
-    return getOrCreate(this.#objects, fields, () => this.#hideFields(fields, 'object'));
+    return this.#objects.getOrInsertComputed(fields, () => this.#hideFields(fields, 'object'));
   }
 
   #hideFields(fields: Fields, place: Place): Fields {
@@ -160,7 +159,7 @@ export class SecretMask {
   #addForm(form: string): void {
     if (form.length < formLengthMin) return;
     this.#forms.add(form);
-    const lengths = getOrCreate(this.#lengthsByStart, form.slice(0, formLengthMin), () => []);
+    const lengths = this.#lengthsByStart.getOrInsert(form.slice(0, formLengthMin), []);
     if (lengths.includes(form.length)) return;
     lengths.push(form.length);
     lengths.sort((a, b) => b - a);

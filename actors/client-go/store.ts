@@ -2,7 +2,6 @@
 
 import { serviceKeyOf } from '../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { ObjectDelta } from '../../protocol/messages/informer.ts';
 import type { EndpointSlice, KubernetesObject } from '../../protocol/objects.ts';
 
@@ -90,7 +89,7 @@ export function byIndex<T extends KubernetesObject>(
 type Index<T> = Map<string, Map<string, T>>;
 
 function indexNamed<T extends KubernetesObject>({ indexes }: Store<T>, name: string): Index<T> {
-  return getOrCreate(indexes, name, () => new Map());
+  return indexes.getOrInsertComputed(name, () => new Map());
 }
 
 function addToIndex<T>(index: Index<T>, value: string, key: string, object: T): void {

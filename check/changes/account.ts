@@ -1,7 +1,6 @@
 /** Gives each object that a pull request adds, changes or deletes exactly one outcome, and adds them to a report. */
 
 import type { FieldPath } from '../../cluster/manifests/field-values.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { objectNameOf } from '../../story/application/play/workloads.ts';
 import type { ComparedReport } from '../report/base.ts';
@@ -141,7 +140,7 @@ function unjudgedParts(judged: readonly JudgedChange[], reasonFor: ReasonLookup)
     const [key] = judgement.keys;
     return key === undefined ? [] : { ...change, key, reason: judgement.reason, accepted: reasonFor(judgement.keys) };
   });
-  const groups = groupBy(open, ({ key, action, reason, accepted }) => [key, action, reason, accepted].join('\n'));
+  const groups = Map.groupBy(open, ({ key, action, reason, accepted }) => [key, action, reason, accepted].join('\n'));
   return [...groups.values()].map((same) => {
     const { key, action, subject, reason, accepted } = same[0] as (typeof open)[number];
     const objects = listWords(

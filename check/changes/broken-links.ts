@@ -1,6 +1,6 @@
 /** Finds the values that led to something in the manifests at the base, and no longer do although that stays. */
 
-import { appendTo, groupBy } from '../../protocol/multimap.ts';
+import { appendTo } from '../../protocol/multimap.ts';
 import { referenceTest } from '../../story/application/play/references.ts';
 import { objectNameOf } from '../../story/application/play/workloads.ts';
 import type { ComparedFinding } from '../report/base.ts';
@@ -50,7 +50,7 @@ function findFormer(place: ContainerPlace, now: readonly ContainerPlace[], befor
 
 /** The rule: a setting has lost an end that still exists, and has a new value that leads nowhere. */
 function compareLinks(before: ContainerPlace, after: ContainerPlace): BrokenLink[] {
-  const bySetting = (place: ContainerPlace) => groupBy(linksOf(place), ({ kind, setting }) => `${kind} ${setting}`);
+  const bySetting = (place: ContainerPlace) => Map.groupBy(linksOf(place), ({ kind, setting }) => `${kind} ${setting}`);
   const atBase = bySetting(before);
   return [...bySetting(after)].flatMap(([key, links]) => {
     const former = atBase.get(key) ?? [];

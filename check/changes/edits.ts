@@ -5,7 +5,6 @@ import type { FieldPath } from '../../cluster/manifests/field-values.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import { listOf, objectsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { NetworkPolicy } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { formatPath } from '../update/changed-paths.ts';
@@ -127,7 +126,7 @@ function judgeWorkload({ before, subject, target, byRuns }: ObjectEdit): ChangeJ
 /** Each lost host has a key of its own, so that accepting one does not accept the next. */
 function removedAddresses({ before, subject, target }: ObjectEdit): Removal[] {
   const lost = findLostAddresses(before, target);
-  const byKey = groupBy(lost, ({ host, path }) => {
+  const byKey = Map.groupBy(lost, ({ host, path }) => {
     const part = subject.object.kind === 'Service' ? path.slice(1) : host + path;
     return `${deletionKeyOf(subject)}/${part}`;
   });

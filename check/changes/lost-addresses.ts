@@ -2,8 +2,6 @@
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { fieldsOf } from '../../protocol/kubernetes/tables/fields.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import { addressesOf, describeAddress, type ServedAddress } from './addresses.ts';
 import type { ChangedTarget } from './changed-target.ts';
 import { roleOf } from './kind-roles.ts';
@@ -13,7 +11,7 @@ import { mayBeSame, type ObjectIndex, type ObjectReference, referenceTo, written
 /** Returns the addresses of an object's former version that nothing serves any more, and whose workloads stay. */
 export function findLostAddresses(before: RenderedObject, target: ChangedTarget): ServedAddress[] {
   const addresses = addressesOf(before);
-  const ofHost = groupBy(addresses, ({ host }) => host);
+  const ofHost = Map.groupBy(addresses, ({ host }) => host);
   return addresses.filter((address) => {
     // A rule that only redirects goes with the rest of its host.
     const rules = address.services.length > 0 ? [address] : (ofHost.get(address.host) ?? []);
@@ -56,8 +54,8 @@ const addressesByHost = new WeakMap<ObjectIndex, Map<string, ServedAddress[]>>()
 
 /** Returns the addresses among some objects that take requests for a host. An address for any host is taken by all. */
 function candidatesIn(index: ObjectIndex, host: string): ServedAddress[] {
-  const byHost = getOrCreate(addressesByHost, index, () =>
-    groupBy(index.objects.flatMap(addressesOf), (one) => one.host),
+  const byHost = addressesByHost.getOrInsertComputed(index, () =>
+    Map.groupBy(index.objects.flatMap(addressesOf), (one) => one.host),
   );
   if (host === '*') return [...byHost.values()].flat().filter(({ owner }) => owner.object.kind !== 'Service');
   const hosts = host.includes('/') || host === 'nodes' ? [host] : [host, host.replace(/^[^.]*/, '*'), '*'];

@@ -3,7 +3,6 @@
 import { cleanPath } from '../../actors/node/pod/volumes/mounts.ts';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { objectsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { mention } from '../update/release.ts';
 import type { ChangedTarget } from './changed-target.ts';
@@ -53,7 +52,7 @@ function findUnmounted(before: RenderedObject, after: RenderedObject, target: Ch
     return former.some((other) => other.claim === mount.claim && remaining.some((one) => covers(one, other)));
   };
   const lost = former.filter((mount) => !isKept(mount));
-  return [...groupBy(lost, ({ claim }) => claim)]
+  return [...Map.groupBy(lost, ({ claim }) => claim)]
     .filter(([claim]) => !isPruned(claim, before, target))
     .map(([claim, mounts]) => {
       const paths = listWords([...new Set(mounts.map(({ path }) => path))], 3);

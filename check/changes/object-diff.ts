@@ -2,7 +2,6 @@
 
 import type { FieldPath } from '../../cluster/manifests/field-values.ts';
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { ReadObject } from '../sources/rollouts.ts';
 import { changedPaths } from '../update/changed-paths.ts';
 import { groupOf } from '../update/generated-objects.ts';
@@ -45,7 +44,7 @@ export function diffObjects(base: readonly RenderedObject[], head: readonly Rend
   const left = byId(base);
   const next = byId(head);
   // The guess for a namespace depends on the other objects, so it can change although the file does not.
-  const guessed = groupBy(
+  const guessed = Map.groupBy(
     [...left].filter(([id, one]) => one.isNamespaceGuessed && !next.has(id)),
     ([, one]) => nameWithKind(one),
   );

@@ -5,7 +5,7 @@ import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
 import { fieldsOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { memoizeByObject } from '../../protocol/memoize.ts';
-import { appendTo, groupBy } from '../../protocol/multimap.ts';
+import { appendTo } from '../../protocol/multimap.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { hasRightTypes } from '../../story/import/recording.ts';
 import { type GeneratedObject, generatedBy } from '../update/generated-objects.ts';
@@ -73,13 +73,13 @@ export class ObjectIndex {
   }
 
   find(reference: ObjectReference): RenderedObject | undefined {
-    this.#named ??= groupBy(this.objects, (one) => keyOf(referenceTo(one)));
+    this.#named ??= Map.groupBy(this.objects, (one) => keyOf(referenceTo(one)));
     return this.#named.get(keyOf(reference))?.find((one) => mayBeSame(writtenNamespaceOf(one), reference.namespace));
   }
 
   /** Returns the custom resource for which a controller creates an object. */
   generatorOf(reference: ObjectReference): RenderedObject | undefined {
-    this.#generators ??= groupBy(
+    this.#generators ??= Map.groupBy(
       this.objects.flatMap((generator) => generatedBy(generator.object).map((made) => ({ generator, made }))),
       ({ made }) => keyOf(made),
     );
@@ -98,7 +98,7 @@ export class ObjectIndex {
 
   /** Returns the Services that select the pods of an object. */
   servicesOf(owner: RenderedObject): RenderedObject[] {
-    this.#services ??= groupBy(
+    this.#services ??= Map.groupBy(
       this.objects.filter(({ object }) => object.kind === 'Service'),
       (one) => String(selectorOf(one)[0]),
     );

@@ -2,7 +2,6 @@
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { KubernetesObject, LabelSelector } from '../../protocol/objects.ts';
 import { chainOf, type Flow } from '../../story/application/play/flows.ts';
 import { type DeployedWorkload, keyOfObject, objectNameOf } from '../../story/application/play/workloads.ts';
@@ -39,7 +38,7 @@ export class PlayedSide {
       broken.has(service) || !workloads.some((name) => running.has(name));
     this.flows = checked.flows.filter((flow) => !chainOf(flow).some(isBroken));
     this.#workloads = new Map(this.workloads.map((one) => [keyOf(one.manifest), one]));
-    this.#flowsByService = groupBy(this.flows, ({ service }) => services.get(service));
+    this.#flowsByService = Map.groupBy(this.flows, ({ service }) => services.get(service));
     this.#scenarios = new Set(report.results.flatMap(({ scenario, key }) => [scenario, key]));
     // An autoscaler is played as the replicas of its workload.
     const autoscalers = [

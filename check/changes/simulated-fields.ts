@@ -3,7 +3,6 @@
 import { type FieldPath, fieldAt } from '../../cluster/manifests/field-values.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { memoizeByObject } from '../../protocol/memoize.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import { changedFields, isDescriptive, withKeyedLists } from './changed-fields.ts';
 import type { PlayedChange } from './changed-target.ts';
 import { exercisedFieldsOf } from './exercised-fields.ts';
@@ -56,7 +55,7 @@ export function accountFor(change: ObjectChange, runs: PlayedChange | undefined)
 }
 
 function sortFields(paths: readonly FieldPath[], isSimulated: (path: FieldPath) => boolean): FieldAccount {
-  const sorted = groupBy(paths, isSimulated);
+  const sorted = Map.groupBy(paths, isSimulated);
   const unsimulated = (sorted.get(false) ?? []).filter((path) => !isDescriptive(path) && !isGeneratedAnew(path));
   return { simulated: sorted.get(true) ?? [], unsimulated };
 }

@@ -1,8 +1,6 @@
 /** What the runs of a check have shown about a changed object. */
 
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { ManifestName } from '../../story/application/application.ts';
 import { type ComparedFinding, failingFindings } from '../report/base.ts';
 import type { ReleaseInput } from '../update/release.ts';
@@ -22,8 +20,8 @@ const readByName = new WeakMap<ReleaseInput, Map<string, Pick<RenderedObject, 'o
 /** Returns whether a check has read an object. One that an API server refuses was left out. */
 function hasRead(side: ReleaseInput | undefined, one: RenderedObject): boolean {
   if (side === undefined) return false;
-  const byName = getOrCreate(readByName, side, () =>
-    groupBy([...side.manifests, ...(side.release?.unplayed ?? [])], ({ object }) => object.metadata.name),
+  const byName = readByName.getOrInsertComputed(side, () =>
+    Map.groupBy([...side.manifests, ...(side.release?.unplayed ?? [])], ({ object }) => object.metadata.name),
   );
   // A Rollout has become a Deployment, and has taken in the one that has its template.
   const isWorkload = () =>

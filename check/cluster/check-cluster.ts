@@ -2,7 +2,7 @@
 
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { TrialJob } from '../../lab/runs/trial/trial-job.ts';
-import { appendTo, groupBy } from '../../protocol/multimap.ts';
+import { appendTo } from '../../protocol/multimap.ts';
 import type { Story } from '../../story/format/story.ts';
 import { sourceKeyOf } from '../../story/import/recording.ts';
 import type { PodHistory } from '../../story/play/pod-history.ts';
@@ -198,7 +198,7 @@ const podLossesMax = 15_000;
 
 /** Plans the loss of each zone, and of the nodes that a need depends on: first those where replicas do not help. */
 export function planLosses({ nodes, pods }: SimulatedCopy, needs: readonly ReadyNeed[]) {
-  const zones = [...groupBy([...nodes.keys()], (name) => zoneOfNode(nodes.get(name)))].flatMap(
+  const zones = [...Map.groupBy([...nodes.keys()], (name) => zoneOfNode(nodes.get(name)))].flatMap(
     ([name, own]): MachineLoss[] =>
       name === undefined || own.length === nodes.size ? [] : [{ scenario: 'zone', name, nodes: own }],
   );

@@ -3,8 +3,6 @@
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { splitKey } from '../../protocol/kubernetes/meta.ts';
 import { formatSelector, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { LabelSelector } from '../../protocol/objects.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { sourceKeyOf } from '../../story/import/recording.ts';
@@ -27,8 +25,8 @@ const isLasting = ({ code, gap, pending }: ClusterProblem) =>
 
 /** Returns the names in keys: with the namespace, and then the kind, only where several workloads need that. */
 export function namingOf({ workloads }: SimulatedCopy): (workload: CopiedWorkload) => string {
-  const byName = groupBy(workloads, ({ name }) => name);
-  const byTitle = groupBy(workloads, titleOf);
+  const byName = Map.groupBy(workloads, ({ name }) => name);
+  const byTitle = Map.groupBy(workloads, titleOf);
   return (one) => {
     if (byName.get(one.name)?.length === 1) return one.name;
     if (byTitle.get(titleOf(one))?.length === 1) return titleOf(one);
@@ -99,7 +97,7 @@ function findingsOfWorkloads({ runs, problems, seed, accepted }: RehearsalFacts,
   const reasonFor = acceptanceOf(rehearsal.copy, accepted);
   const ranked = problems.toSorted((a, b) => rankOf(a) - rankOf(b) || (b.gap?.ms ?? 0) - (a.gap?.ms ?? 0));
   const stories = new Map<CopyRun, string>();
-  return [...groupBy(ranked, (one) => `${scenarioOf(one)}/${nameOf(one.workload)}`)].map(([key, all]) => {
+  return [...Map.groupBy(ranked, (one) => `${scenarioOf(one)}/${nameOf(one.workload)}`)].map(([key, all]) => {
     const first = all[0] as ClusterProblem;
     const alike = all.filter(({ caveat }) => caveat?.asks === first.caveat?.asks);
     const problem = { ...first, places: [...new Set(alike.flatMap(({ places }) => places))] };
@@ -121,7 +119,7 @@ function findingsOfWorkloads({ runs, problems, seed, accepted }: RehearsalFacts,
       problem: summaryOf(problem, fix),
       ...(first.caveat ?? fixOrAdviceFor(first, fixes)),
       ...(reason !== undefined && { accepted: reason }),
-      story: getOrCreate(stories, run, () =>
+      story: stories.getOrInsertComputed(run, () =>
         rehearsal.write({ ...run.story, ...claimsOf(ranked.filter((one) => one.run === run)) }, seed),
       ),
     };
@@ -144,7 +142,7 @@ function summaryOf(problem: ClusterProblem, fix: ClusterFix | undefined): NonNul
 /** Returns a sentence for each question that has the key of a finding or of another question, and so no entry. */
 export function describeCoveredQuestions({ problems }: RehearsalFacts): string[] {
   const ranked = problems.toSorted((a, b) => rankOf(a) - rankOf(b));
-  return [...groupBy(ranked, (one) => `${scenarioOf(one)} ${sourceKeyOf(one.workload)}`).values()]
+  return [...Map.groupBy(ranked, (one) => `${scenarioOf(one)} ${sourceKeyOf(one.workload)}`).values()]
     .flatMap(([first, ...others]) => others.filter(({ caveat }) => caveat && caveat.asks !== first?.caveat?.asks))
     .filter(({ gap }) => gap === undefined)
     .map((one) => `${describeProblem(one).headline} ${one.caveat?.question}`);

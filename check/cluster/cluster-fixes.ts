@@ -1,7 +1,6 @@
 /** Tries the fixes for a cluster's problems, and keeps those that work on its own nodes. */
 
 import { withField } from '../../cluster/manifests/field-values.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { KubernetesObject, Node } from '../../protocol/objects.ts';
 import { sourceKeyOf } from '../../story/import/recording.ts';
@@ -38,7 +37,7 @@ export async function tryFixes(
 ): Promise<TriedFixes> {
   const failed = new Map<CopiedWorkload, FixFailure>(guardiansOfData(all).map((one) => [one, 'loses-data']));
   const problems = all.filter(isFixable);
-  const byWorkload = groupBy(
+  const byWorkload = Map.groupBy(
     problems.filter(({ workload }) => !failed.has(workload)),
     keyOf,
   );
@@ -88,7 +87,7 @@ class FixOutcome {
     const { copy } = run.rehearsal;
     this.#run = run;
     this.#needs = needsOf(copy);
-    this.#before = groupBy(problems, keyOf);
+    this.#before = Map.groupBy(problems, keyOf);
     this.#workloads = new Map(copy.workloads.map((one) => [sourceKeyOf(one), one]));
     this.left = judgeRun(run, this.#needs);
     this.#harmed = this.left

@@ -1,7 +1,7 @@
 /** Reads the history of a run by the workloads of its simulated copy: what blocked, what found no node, and what was down. */
 
 import { controllerOf, objectKey, splitKey } from '../../protocol/kubernetes/meta.ts';
-import { appendTo, groupBy } from '../../protocol/multimap.ts';
+import { appendTo } from '../../protocol/multimap.ts';
 import type { Story } from '../../story/format/story.ts';
 import type { DrainBlocker, PodHistory, PodTimeline } from '../../story/play/pod-history.ts';
 import type { CopiedWorkload } from '../dump/copied-owners.ts';
@@ -115,11 +115,11 @@ export class CopyRun {
     const allGaps = needs
       .flatMap((need) => this.#gapOf(need) ?? [])
       .sort((a, b) => rankOf(a) - rankOf(b) || b.ms - a.ms);
-    const gaps = groupBy(allGaps, ({ last }) => this.#workloads.get(last.key));
+    const gaps = Map.groupBy(allGaps, ({ last }) => this.#workloads.get(last.key));
     const allBlockers = this.history.rotations.flatMap(({ node, blockers }) =>
       blockers.map((blocker) => ({ node, blocker })),
     );
-    const blockers = groupBy(allBlockers, ({ blocker }) => this.#workloads.get(blocker.pod));
+    const blockers = Map.groupBy(allBlockers, ({ blocker }) => this.#workloads.get(blocker.pod));
     return this.rehearsal.copy.workloads.flatMap((workload): ClusterProblem[] => {
       if (workload.kind === 'DaemonSet') return [];
       const pending = this.#pendingOf(workload);

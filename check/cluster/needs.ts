@@ -7,7 +7,6 @@ import {
   selectorFromLabelSelector,
   selectorFromLabels,
 } from '../../protocol/kubernetes/selectors/label-selectors.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { LabelSelector, Pod, Service } from '../../protocol/objects.ts';
 import type { CopiedWorkload } from '../dump/copied-owners.ts';
 import { claimKeysOf } from '../dump/copied-volumes.ts';
@@ -64,7 +63,7 @@ function isOfOneMember(copy: SimulatedCopy, need: ReadyNeed): boolean {
 }
 
 function needsOfServices({ dump, workloads }: SimulatedCopy): ReadyNeed[] {
-  const byNamespace = groupBy(
+  const byNamespace = Map.groupBy(
     workloads.filter(({ kind }) => kind !== 'DaemonSet'),
     ({ namespace }) => namespace,
   );
@@ -124,7 +123,7 @@ export function readyPodsOf({ workloads, only }: Pick<ReadyNeed, 'workloads' | '
 /** Returns the places, such as nodes, without which too few pods are left. `places` has that of each ready pod. */
 export function vitalPlaces({ least, mayRestart }: ReadyNeed, places: readonly (string | undefined)[]): string[] {
   if (mayRestart) return [];
-  return [...groupBy(places, (place) => place)].flatMap(([place, some]) =>
+  return [...Map.groupBy(places, (place) => place)].flatMap(([place, some]) =>
     place !== undefined && places.length - some.length < least ? place : [],
   );
 }

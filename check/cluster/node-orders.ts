@@ -1,7 +1,7 @@
 /** Providers choose the order of the nodes. These are the orders that a check plays, so that nothing passes by luck. */
 
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
-import { appendTo, groupBy } from '../../protocol/multimap.ts';
+import { appendTo } from '../../protocol/multimap.ts';
 import type { Node, Pod } from '../../protocol/objects.ts';
 import { compareTexts } from '../../protocol/texts.ts';
 import { nodeBootMs } from '../../story/actions/rotate.ts';
@@ -25,7 +25,7 @@ export function inFirstOrder(
   pools: readonly PlannedPool[],
   needs: readonly ReadyNeed[],
 ): PlannedPool[] {
-  const vital = groupBy(needs.flatMap(vitalNodes), (node) => node);
+  const vital = Map.groupBy(needs.flatMap(vitalNodes), (node) => node);
   const tenants = new Map<string | undefined, string[]>();
   for (const workload of copy.workloads)
     for (const pod of workload.pods) appendTo(tenants, pod.spec.nodeName, `${titleOf(workload)} ${wasPodReady(pod)}`);
@@ -99,7 +99,7 @@ function hasFailed(need: ReadyNeed, problems: readonly ClusterProblem[]): boolea
 /** Returns the fewest nodes without which a need is not met, in their pools. A single node has no order. */
 function shortestChainOf(need: ReadyNeed, pools: readonly PlannedPool[]): PlannedPool[] {
   const ready = readyPodsOf(need);
-  const byNode = groupBy(ready, ({ spec }: Pod) => spec.nodeName);
+  const byNode = Map.groupBy(ready, ({ spec }: Pod) => spec.nodeName);
   const countOn = (node: string) => byNode.get(node)?.length ?? 0;
   const chain: string[] = [];
   let left = ready.length;

@@ -2,7 +2,6 @@
 
 import { scaledValue } from '../../actors/control-plane/controller-manager/pods/scaled-value.ts';
 import { matchesLabels, parseSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { Node } from '../../protocol/objects.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
@@ -56,7 +55,7 @@ export function planPools(
   const placeOf = ({ name, own }: { name: string; own: readonly Node[] }) =>
     `${own.some(isControlPlane) ? 0 : 1} ${name} ${providerOf(own[0])}`;
   return [...pools]
-    .flatMap(([name, all]) => [...groupBy(all, providerOf).values()].map((own) => ({ name, own })))
+    .flatMap(([name, all]) => [...Map.groupBy(all, providerOf).values()].map((own) => ({ name, own })))
     .sort((a, b) => compareTexts(placeOf(a), placeOf(b)))
     .map(({ name, own }) => planPool(copy, name, own, choices));
 }

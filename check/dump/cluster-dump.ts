@@ -4,7 +4,6 @@ import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import { isMirror } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import type { ManifestName } from '../../story/application/application.ts';
 import { findRecordedKind, type ImportedRecording, sourceKeyOf } from '../../story/import/recording.ts';
@@ -21,7 +20,7 @@ export class ClusterDump {
     this.source = source;
     this.recording = recording;
     this.#byKey = new Map(objects.map((one) => [sourceKeyOf(nameOfObject(one)), one]));
-    this.#byKind = groupBy([...this.#byKey.values()], ({ kind }) => kind);
+    this.#byKind = Map.groupBy([...this.#byKey.values()], ({ kind }) => kind);
   }
 
   /** Whether it says where pods run. Otherwise it is only a list of manifests. */

@@ -5,7 +5,6 @@ import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { zoneLabel } from '../../protocol/kubernetes/kinds/storage/csi-drivers.ts';
 import { labelValue, qualifiedName } from '../../protocol/kubernetes/names.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import { hostnameLabel, troubleTaint } from '../../protocol/node-config.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
 import { byName } from '../../protocol/text/lists.ts';
@@ -29,7 +28,7 @@ const mebibyte = 2 ** 20;
 export function nodesIn(dump: ClusterDump): Map<string, Node> {
   const nodes = new Map(dump.all<Node>('Node').map((node) => [node.metadata.name, node]));
   const pods = dump.all<Pod>('Pod').filter((pod) => !hasEnded(pod) && !pod.metadata.deletionTimestamp);
-  for (const [name, own] of groupBy(pods, ({ spec }) => spec?.nodeName)) {
+  for (const [name, own] of Map.groupBy(pods, ({ spec }) => spec?.nodeName)) {
     if (!name || nodes.has(name)) continue;
     const labels = Object.assign({}, ...own.map(({ spec }) => requiredLabelsOf({ template: { spec } })));
     const devices = own
@@ -55,7 +54,7 @@ export function zoneOfNode(node: KubernetesObject | undefined): string | undefin
 /** Returns the nodes by the names of their pools, those of the control plane first. The name is empty without a pool. */
 export function poolsOf(nodes: Iterable<Node>): Map<string, Node[]> {
   const sorted = [...nodes].sort((a, b) => Number(isControlPlane(b)) - Number(isControlPlane(a)));
-  return groupBy(sorted, upgradePoolOf);
+  return Map.groupBy(sorted, upgradePoolOf);
 }
 
 /** Returns whether a node has the role of the control plane. */
@@ -91,7 +90,7 @@ export function clusterOf(
       taints: taintsOf(node, version),
     });
     const alike = [
-      ...groupBy(members, (node) => JSON.stringify([machineOf(node), zoneOfNode(node) === undefined])).values(),
+      ...Map.groupBy(members, (node) => JSON.stringify([machineOf(node), zoneOfNode(node) === undefined])).values(),
     ];
     const prefix = prefixOfPool(pool);
     const own = alike.map((some): NodeGroup => {
@@ -111,7 +110,7 @@ export function clusterOf(
     // The autoscaler needs a group for each zone. Each gets the pool's largest machine there.
     const cpuOf = (node: Node) => amountsOf(capacityOf(node)).cpu ?? 0;
     const zones = [
-      ...groupBy(
+      ...Map.groupBy(
         members.toSorted((a, b) => cpuOf(b) - cpuOf(a)),
         zoneOfNode,
       ),

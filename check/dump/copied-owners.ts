@@ -9,7 +9,6 @@ import { decodeObject } from '../../protocol/kubernetes/decoding/decode.ts';
 import { defaultTemplate } from '../../protocol/kubernetes/kinds/core/pod/pod-defaults.ts';
 import { controllerOf, withMeta } from '../../protocol/kubernetes/meta.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import { troubleTaint } from '../../protocol/node-config.ts';
 import type { Deployment, Job, KubernetesObject, Pod, PodSpec, StatefulSet } from '../../protocol/objects.ts';
 import { compareTexts, fnv1a } from '../../protocol/texts.ts';
@@ -98,7 +97,7 @@ class OwnerMaker {
     const setOf = (name: string) => this.#parts.dump.find<Deployment>(kind, namespace, name);
     const revisionOf = (name: string) =>
       Number(setOf(name)?.metadata.annotations?.['deployment.kubernetes.io/revision'] ?? 0);
-    const groups = [...groupBy(pods.toSorted(oldestFirst), (pod) => controllerOf(pod)?.name ?? '')].sort(
+    const groups = [...Map.groupBy(pods.toSorted(oldestFirst), (pod) => controllerOf(pod)?.name ?? '')].sort(
       ([a], [b]) => revisionOf(a) - revisionOf(b),
     );
     const isDeployment = object?.kind === 'Deployment';

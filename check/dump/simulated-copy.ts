@@ -2,7 +2,6 @@
 
 import { injectIstio, templatesKey } from '../../protocol/istio-injection.ts';
 import { objectKey, withMeta } from '../../protocol/kubernetes/meta.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { KubernetesObject, Node, Pod, PodDisruptionBudget } from '../../protocol/objects.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { listWords } from '../../protocol/text/lists.ts';
@@ -37,7 +36,7 @@ export function copyOf(dump: ClusterDump, makePod: PodMaker): SimulatedCopy {
   const nodes = nodesIn(dump);
   const found = workloadsIn(dump, nodes);
   const real = found.flatMap(({ pods }) => pods);
-  const podsByNamespace = groupBy(real, ({ metadata }) => metadata.namespace);
+  const podsByNamespace = Map.groupBy(real, ({ metadata }) => metadata.namespace);
   const parts = { dump, nodeNames: [...nodes.keys()], podsByNamespace, makePod: withoutInjection(dump, makePod) };
   const workloads = found.map((one) => copiedWorkloadOf(one, parts));
   const { objects, disks } = volumesOf(dump, nodes, real);

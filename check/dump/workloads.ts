@@ -4,7 +4,6 @@ import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { isReady } from '../../protocol/kubernetes/conditions.ts';
 import { isMirror } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { controllerOf } from '../../protocol/kubernetes/meta.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
 import type { ManifestName } from '../../story/application/application.ts';
 import { hasEnded } from '../../story/import/dump.ts';
@@ -33,7 +32,7 @@ export function workloadsIn(dump: ClusterDump, nodes: ReadonlyMap<string, Node>)
       isOnDeadNode ? { ...pod, status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'False' }] } } : pod,
     ];
   });
-  return [...groupBy(pods, (pod) => sourceKeyOf(ownerOf(dump, pod))).values()].map((own) => {
+  return [...Map.groupBy(pods, (pod) => sourceKeyOf(ownerOf(dump, pod))).values()].map((own) => {
     const { isCustom, ...name } = ownerOf(dump, own[0] as Pod);
     const times = own.flatMap((pod) => readyMsOf(pod) ?? []).sort((a, b) => a - b);
     const object = isCustom ? undefined : dump.find(name.kind, name.namespace, name.name);

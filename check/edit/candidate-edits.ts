@@ -3,7 +3,6 @@
 import { dirname, relative } from 'node:path';
 import { type FieldPath, fieldAt, joinValues } from '../../cluster/manifests/field-values.ts';
 import { fieldsOf, objectsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { Change } from '../../story/application/remedies/changes.ts';
 import type { RenderedSources } from '../targets/rendered-sources.ts';
 import { renderedFolderOf } from '../targets/target.ts';
@@ -40,7 +39,7 @@ export function candidateEdits(all: readonly Change[], head: TargetRead, sources
 
 function inPlace(changes: readonly Change[], sources: RenderedSources): NewTexts[] {
   const texts = new Map<string, string>();
-  for (const [file, own] of groupBy(changes, ({ position }) => position.file)) {
+  for (const [file, own] of Map.groupBy(changes, ({ position }) => position.file)) {
     const { text, refused } = editManifestText(sources.textOf(file) ?? '', own);
     if (refused.size > 0) return [];
     texts.set(file, text);

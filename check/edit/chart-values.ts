@@ -12,7 +12,6 @@ import { deepEqual } from '../../protocol/deep-equal.ts';
 import { isJsonObject, type JsonObject } from '../../protocol/json-object.ts';
 import { mergePatch } from '../../protocol/kubernetes/patch/merge-patch.ts';
 import { fieldsOf, objectsOf } from '../../protocol/kubernetes/tables/fields.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { withoutNullFields } from '../../story/application/learn/sources.ts';
 import type { Change, FieldChange } from '../../story/application/remedies/changes.ts';
@@ -43,7 +42,7 @@ export function withChartValues<Report extends CheckReport>(
     const changes = finding.fix.changes.map((change) => {
       const folder = renderedFolderOf(change.position);
       if (folder === undefined || !sources.isChart(folder)) return change;
-      const search = getOrCreate(searches, folder, () => new ValueSearch(folder, files, sources, use, all));
+      const search = searches.getOrInsertComputed(folder, () => new ValueSearch(folder, files, sources, use, all));
       const set = search.find(change, fieldsOf(before));
       if (set === undefined) return change;
       before = joinValues(before, set);
@@ -86,7 +85,7 @@ class ValueSearch {
 
   /** Returns values that make a change, and nothing that pods of other workloads would notice. */
   find(change: Change, before: JsonObject): JsonObject | undefined {
-    return getOrCreate(this.#found, changeKey(change), () => {
+    return this.#found.getOrInsertComputed(changeKey(change), () => {
       const was = this.#render(before);
       // The chart makes its own budget once it has the other values.
       if (change.type === 'add' && hasBudget(change, was ?? [])) return {};
@@ -188,7 +187,7 @@ class ValueSearch {
   }
 
   #render(values: JsonObject): JsonObject[] | undefined {
-    return getOrCreate(this.#rendered, JSON.stringify(values), () => {
+    return this.#rendered.getOrInsertComputed(JSON.stringify(values), () => {
       if (this.#rendered.size > rendersMax.report) return undefined;
       const options = {
         ...this.#use,

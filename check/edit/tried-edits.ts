@@ -1,6 +1,5 @@
 /** Tries a fix as it will be printed: edits a copy of the files, and renders each environment that they are a part of. */
 
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Change } from '../../story/application/remedies/changes.ts';
 import type { CheckFinding, CheckReport } from '../report/check-report.ts';
 import { changeKey } from '../report/object-changes.ts';
@@ -69,7 +68,7 @@ export class TriedEdits {
       return folder === undefined || values !== undefined || !this.#sources.isChart(folder);
     });
     if (changes.length === 0 || this.#isPiped) return undefined;
-    return getOrCreate(this.#found, changes.map(changeKey).join(), () => {
+    return this.#found.getOrInsertComputed(changes.map(changeKey).join(), () => {
       let best: TriedEdit | undefined;
       for (const texts of candidateEdits(changes, this.#head, this.#sources)) {
         const alsoChanges = this.#try(texts, changes);

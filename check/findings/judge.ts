@@ -1,6 +1,5 @@
 /** Turns losses into findings and questions, and ranks them. */
 
-import { groupBy } from '../../protocol/multimap.ts';
 import type { Application, Guesses } from '../../story/application/application.ts';
 import { isSideTool, wordsOf } from '../../story/application/learn/vocabulary.ts';
 import { contestedDisksOf } from '../../story/application/play/disks.ts';
@@ -108,7 +107,7 @@ function rank(all: readonly Ranked[]): Pick<CheckReport, 'findings' | 'questions
   const isAsked = ({ question }: CheckFinding) => Number(question !== undefined);
   const weighed = all.map(weigh);
   const sorted = largestFirst(weighed).sort((a, b) => isAsked(a) - isAsked(b));
-  const ranked = [...groupBy(sorted, ({ key }) => key).values()].map((same) => {
+  const ranked = [...Map.groupBy(sorted, ({ key }) => key).values()].map((same) => {
     const first = same[0] as CheckFinding;
     const certain = same.filter(({ question }) => question === undefined);
     const mistakes = same.flatMap((one) => one.mistakes ?? []);

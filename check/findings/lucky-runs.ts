@@ -1,6 +1,5 @@
 /** Finds the workloads whose runs have lost nothing, although their pods do not start or end cleanly. */
 
-import { groupBy } from '../../protocol/multimap.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { lacksReadiness, startMsOf } from '../../story/application/play/guesses.ts';
 import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
@@ -30,7 +29,7 @@ export function describeLuckyRuns(bed: TestBed, harsh: Losses): string[] {
       return loss !== undefined && !isSignificant(loss);
     });
   const lucky = bed.workloads.filter((one) => bed.flowsTo(one).length > 0 && hasPassed(one) && flawsOf(one).length > 0);
-  return [...groupBy(lucky, (one) => listWords(flawsOf(one)))].map(([flaws, some]) => {
+  return [...Map.groupBy(lucky, (one) => listWords(flawsOf(one)))].map(([flaws, some]) => {
     const names = listWords(
       some.map(({ name }) => name),
       3,

@@ -1,7 +1,6 @@
 /** The sentences on the objects that a pull request changes, and the lines with which a team accepts them. */
 
 import { stringify } from 'yaml';
-import { groupBy } from '../../protocol/multimap.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { applicationFileName } from '../../story/application/file/file-format.ts';
@@ -28,7 +27,7 @@ function outcomeOf(change: ChangeResult): (typeof outcomeWords)[number] {
 export function describeChanges({ changes }: ComparedReport): string {
   if (changes === undefined) return '';
   if (changes.length === 0) return 'No object differs.';
-  const byOutcome = groupBy(changes, outcomeOf);
+  const byOutcome = Map.groupBy(changes, outcomeOf);
   const counts = outcomeWords.flatMap((words) => {
     const some = byOutcome.get(words) ?? [];
     const isNamed = words === 'with a finding' || words === 'not judged';
@@ -46,11 +45,11 @@ const namedMax = { fields: 4, objects: 6 } as const;
 /** `Not simulated, please review: Deployment web env PGDATA, args.` Empty if there is nothing to review. */
 export function describeUnsimulated({ changes = [] }: ComparedReport): string {
   const fieldsOf = (change: ChangeResult) =>
-    [...groupBy(unreviewedIn(change), ({ key }) => key).values()]
+    [...Map.groupBy(unreviewedIn(change), ({ key }) => key).values()]
       .map((same) => same.map(({ field }) => field ?? `(${change.action})`))
       .flatMap((names) => (names.length > namedMax.fields + 1 ? listWords(names, namedMax.fields) : names))
       .join(', ');
-  const parts = [...groupBy(changes, fieldsOf)].flatMap(([fields, some]) =>
+  const parts = [...Map.groupBy(changes, fieldsOf)].flatMap(([fields, some]) =>
     fields === '' ? [] : `${listWords([...new Set(some.map(titleOf))], namedMax.objects)} ${fields}`,
   );
   return parts.length === 0 ? '' : `Not simulated, please review: ${parts.join('; ')}.`;

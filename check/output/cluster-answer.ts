@@ -1,6 +1,5 @@
 /** Prints the answer of a cluster's check: what stops the upgrade, what a dead node or zone takes down, and the fixes. */
 
-import { groupBy } from '../../protocol/multimap.ts';
 import { padColumns } from '../../protocol/text/columns.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import type { TextOutput } from '../../protocol/text/text-output.ts';
@@ -50,15 +49,15 @@ export function printClusterAnswer(output: TextOutput, report: CheckReport, rehe
   const unfixed = open.filter(
     ({ workload, scenario }) => scenario === 'data' || !fixed.some((one) => one.workload === workload),
   );
-  const firsts = [...groupBy(unfixed, ({ workload }) => workload).values()].flatMap((some) => some.slice(0, 1));
+  const firsts = [...Map.groupBy(unfixed, ({ workload }) => workload).values()].flatMap((some) => some.slice(0, 1));
   printRemedies(output, 'Without a tried fix:', firsts, shown.advice);
   output.print('');
 }
 
 /** Findings with one cause share a row. Each kind of problem gets a row before any gets its second. */
 function printRows(output: TextOutput, findings: readonly CheckFinding[], max: number): void {
-  const groups = [...groupBy(findings, sharedCauseOf).values()];
-  const firsts = [...groupBy(groups, ([first]) => codeOf(first)).values()].flatMap((some) => some.slice(0, 1));
+  const groups = [...Map.groupBy(findings, sharedCauseOf).values()];
+  const firsts = [...Map.groupBy(groups, ([first]) => codeOf(first)).values()].flatMap((some) => some.slice(0, 1));
   const chosen = [...new Set([...firsts, ...groups])].slice(0, groups.length === max + 1 ? undefined : max);
   const listed = groups.filter((group) => chosen.includes(group));
   const lines = listed.length === 0 ? [] : padColumns(listed.map(rowOf));
@@ -66,7 +65,7 @@ function printRows(output: TextOutput, findings: readonly CheckFinding[], max: n
     output.print(`  ${lines[i]}`);
     if (others.length > 0) printParagraph(output, `Likewise ${listWords(others.map(titleOf), shown.names)}.`, 4);
   }
-  const left = [...groupBy(groups.filter((group) => !chosen.includes(group)).flat(), codeOf)];
+  const left = [...Map.groupBy(groups.filter((group) => !chosen.includes(group)).flat(), codeOf)];
   if (left.length > 0) output.print(`  And more: ${left.map(([code, some]) => `${some.length} ${code}`).join(', ')}.`);
 }
 
@@ -96,7 +95,7 @@ function nameFirst(names: readonly string[]): string {
 }
 
 function printRemedies(output: TextOutput, heading: string, findings: readonly CheckFinding[], max: number): void {
-  const groups = [...groupBy(findings, ({ problem, advice = '' }) => problem?.remedy ?? advice)];
+  const groups = [...Map.groupBy(findings, ({ problem, advice = '' }) => problem?.remedy ?? advice)];
   if (groups.length === 0) return;
   output.print('');
   printParagraph(output, heading, 0, output.colours.bold);

@@ -1,6 +1,5 @@
 /** The sentences that all outputs of a check share. */
 
-import { groupBy } from '../../protocol/multimap.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { describeFix, formatLine } from '../edit/fix-text.ts';
@@ -83,7 +82,7 @@ export function describeCoverage(report: ComparedReport): string {
 
 /** The same, followed by what is missing from it. */
 export function describeApplication(report: ComparedReport): string {
-  const gaps = [...groupBy(report.unread ?? [], ({ wasRead }) => (wasRead ? 'simulate' : 'read'))].map(
+  const gaps = [...Map.groupBy(report.unread ?? [], ({ wasRead }) => (wasRead ? 'simulate' : 'read'))].map(
     ([verb, some]) => `${verb} ${listWords(namesOf(some), 6)}`,
   );
   const found = [describeCoverage(report), describeChanges(report)].filter(Boolean).join(' ');
@@ -99,7 +98,7 @@ const namesOf = (some: readonly { name: string }[]) => [...new Set(some.map(({ n
 export function describeChoice(targets: readonly ListedTarget[] = [], namesMax = targets.length): string[] {
   const checked = targets.filter(({ isChecked }) => isChecked);
   if (checked.length === 1) return checked.map(({ name, kind, reason }) => `Checked ${name} (${kind}), ${reason}.`);
-  return [...groupBy(checked, ({ reason }) => reason)].map(
+  return [...Map.groupBy(checked, ({ reason }) => reason)].map(
     ([reason, some]) =>
       `Checked ${listWords(namesOf(some), namesMax)}, ${some.length > 1 ? reason?.replace('since it ', 'since each ') : reason}.`,
   );

@@ -1,6 +1,5 @@
 /** Prints the report of a check for people: the weakest point with its fix, a table, and a line for all the rest. */
 
-import { groupBy } from '../../protocol/multimap.ts';
 import { answerLines } from '../../protocol/reasons/answer-lines.ts';
 import { padColumns } from '../../protocol/text/columns.ts';
 import { plural } from '../../protocol/text/counts.ts';
@@ -122,7 +121,7 @@ class ReportPrinter {
     const others = this.#report.obstacles.filter(({ what }) => !unread.some((one) => one.what === what));
     const [some, left] = this.#first([...others, ...unread], leadingFindings(this.#report).length > 0 ? 1 : shown.gaps);
     if (some.length > 0) this.#heading('Not judged:');
-    for (const [fix, alike] of groupBy(some, ({ fix }) => fix)) {
+    for (const [fix, alike] of Map.groupBy(some, ({ fix }) => fix)) {
       for (const { what, position } of alike) this.#paragraph(position ? `${formatLine(position)}: ${what}` : what, 2);
       this.#output.print(`      fix: ${fix}`);
     }

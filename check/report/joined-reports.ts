@@ -1,6 +1,5 @@
 /** Joins the reports of several targets into the one that a command prints. */
 
-import { groupBy } from '../../protocol/multimap.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import type { Application } from '../../story/application/application.ts';
 import { type BaseCommit, type ComparedReport, conclusionOf } from './base.ts';
@@ -41,7 +40,7 @@ export function joinReports(byTarget: ReadonlyMap<string, ComparedReport>): Comp
   const all = <Item>(itemsOf: (report: ComparedReport) => readonly Item[] | undefined, named: Naming<Item>) =>
     ranked.flatMap(([target, report]) => (itemsOf(report) ?? []).map((item) => named(item, target)));
   const application = joinApplications(ranked.map(([, report]) => report.application));
-  const namesakes = groupBy(application.workloads, ({ name }) => name);
+  const namesakes = Map.groupBy(application.workloads, ({ name }) => name);
   const isAmbiguous = ({ workload }: ScenarioResult) =>
     worst.base !== undefined || namesakes.get(workload)?.length !== 1;
   const withKey = <Item extends ScenarioResult>(item: Item, target: string): Item => ({
@@ -55,7 +54,7 @@ export function joinReports(byTarget: ReadonlyMap<string, ComparedReport>): Comp
   });
   const sentences = (field: 'warnings' | 'notTried' | 'assumptions' | 'routine') => {
     const said = ranked.flatMap(([target, report]) => [...new Set(report[field])].map((text) => ({ text, target })));
-    return [...groupBy(said, ({ text }) => text)].map(([text, some]) =>
+    return [...Map.groupBy(said, ({ text }) => text)].map(([text, some]) =>
       some.length === ranked.length
         ? text
         : asSentence(

@@ -5,7 +5,6 @@ import type { Files } from '../../cluster/files/files.ts';
 import { type LocatedValue, type ManifestProblem, readTextFile, readYaml } from '../../cluster/manifests/manifests.ts';
 import { ownField } from '../../protocol/copy-object.ts';
 import { isJsonObject, type JsonObject } from '../../protocol/json-object.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import type { ComposeService } from '../../story/application/learn/sources.ts';
 
@@ -87,20 +86,20 @@ export class ComposeFiles {
     const folder = dirname(position.file);
     const path = withDefaults(reference);
     const file = isAbsolute(path) ? path : join(folder, path);
-    return getOrCreate(this.#documents, this.#keyOf(file), () => {
-      try {
+    try {
+      return this.#documents.getOrInsertComputed(this.#keyOf(file), () => {
         const refusal = this.#files.refusalOf?.(file, folder);
         if (refusal !== undefined) throw refusal;
         if (this.#files.kindOf(file) !== 'file') throw new FileError(file, 'is not a file here', '');
         const { values, problems } = readYaml(readTextFile(file, this.#files), { file });
         if (problems.length > 0) throw new FileError(file, 'is not valid YAML', '');
         return values[0];
-      } catch (error) {
-        if (!(error instanceof FileError)) throw error;
-        this.#notes.push(`${position.file} refers to ${reference}, which ${error.what}, so its services are left out.`);
-        return undefined;
-      }
-    });
+      });
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      this.#notes.push(`${position.file} refers to ${reference}, which ${error.what}, so its services are left out.`);
+      return undefined;
+    }
   }
 
   #keyOf(file: string): string {

@@ -2,7 +2,7 @@
 
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { controllerOf } from '../../protocol/kubernetes/meta.ts';
-import { appendTo, groupBy } from '../../protocol/multimap.ts';
+import { appendTo } from '../../protocol/multimap.ts';
 import type { Container, KubernetesObject, Pod } from '../../protocol/objects.ts';
 import type { StartTime } from '../../story/application/learn/sources.ts';
 import { recordedNodesOf } from '../../story/import/recorded-nodes.ts';
@@ -64,7 +64,7 @@ function startTimesOf(objects: readonly KubernetesObject[]): Dump['starts'] {
   }
   const summarize = (some: readonly { name: string; start: StartTime }[]) =>
     new Map(
-      [...groupBy(some, ({ name }) => name)].map(([name, all]) => [name, typicalOf(all.map(({ start }) => start))]),
+      [...Map.groupBy(some, ({ name }) => name)].map(([name, all]) => [name, typicalOf(all.map(({ start }) => start))]),
     );
   return new Map([...samples].map(([owner, some]) => [owner, summarize(some)]));
 }

@@ -6,7 +6,6 @@ import { formatPosition, type ManifestProblem } from '../../cluster/manifests/ma
 import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import type { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import { isHook } from './deployed-objects.ts';
@@ -81,7 +80,7 @@ export function findOverwritten(objects: readonly ReadObject[], charts: readonly
     ({ object, position }) =>
       charts.includes(position.file) && !isHook(object) && object.kind !== 'CustomResourceDefinition',
   );
-  const groups = groupBy(rendered, (one) => `${one.position.file} ${groupIdentityOf(one)}`);
+  const groups = Map.groupBy(rendered, (one) => `${one.position.file} ${groupIdentityOf(one)}`);
   return [...groups.values()].flatMap((all) =>
     all.slice(0, -1).map((earlier) => ({ earlier, last: all.at(-1) as ReadObject })),
   );
@@ -90,7 +89,7 @@ export function findOverwritten(objects: readonly ReadObject[], charts: readonly
 /** Keeps one of equal objects. Different ones with the same name are a problem, which is reported once for two files. */
 export function withoutRepeats(objects: readonly ReadObject[], problems: ManifestProblem[]): ReadObject[] {
   const reported = new Set<string>();
-  const groups = groupBy(objects, groupIdentityOf);
+  const groups = Map.groupBy(objects, groupIdentityOf);
   return [...groups.values()].map((all) => {
     // A hook of Helm can stand in for an object until the release has it.
     const lasting = all.filter(({ object }) => hookEventsOf(object).length === 0);

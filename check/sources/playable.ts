@@ -7,7 +7,6 @@ import { flattenList, readObject } from '../../cluster/manifests/object.ts';
 import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import { storageClassOf } from '../../story/import/dump.ts';
 import { hasRightTypes } from '../../story/import/recording.ts';
@@ -59,7 +58,7 @@ export function makePlayable(
       .filter((item) => isOfCluster(item) || (item.isListed && item.object.metadata.ownerReferences))
       .map(({ position }) => position.file),
   );
-  const byOrigin = groupBy(items, ({ position, object }) => dumps.has(position.file) && hasRightTypes(object));
+  const byOrigin = Map.groupBy(items, ({ position, object }) => dumps.has(position.file) && hasRightTypes(object));
   const dump = reduceDump(withoutRollouts(byOrigin.get(true) ?? [], notes));
   const all = withNamespaces(withDeducedValues(byOrigin.get(false) ?? [], gaps, gaps.details), dump, kinds);
   // Names with placeholders may differ once they are filled in.
@@ -77,7 +76,9 @@ export function makePlayable(
     else if (read.problems.every(({ ofUnknownGroup }) => ofUnknownGroup !== undefined)) unplayed.push(one);
     else problems.push(...read.problems);
   }
-  const leftOut = [...groupBy(unplayed, ({ object }) => object.kind)].map(([kind, some]) => `${some.length} ${kind}`);
+  const leftOut = [...Map.groupBy(unplayed, ({ object }) => object.kind)].map(
+    ([kind, some]) => `${some.length} ${kind}`,
+  );
   if (leftOut.length > 0)
     gaps.details.push(`Left out, as Troupe does not simulate their kinds: ${joinNames(leftOut)}.`);
   for (const one of unplayed) reportIfWorkload(one, gaps);

@@ -2,7 +2,6 @@
 
 import type { ManifestProblem } from '../../cluster/manifests/manifests.ts';
 import { isJsonObject, type JsonObject } from '../../protocol/json-object.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { MeasuredCall } from '../../story/application/learn/sources.ts';
 
 type Labels = Readonly<Record<string, string | undefined>>;
@@ -79,12 +78,12 @@ export function readTelemetry(json: unknown, file: string): Telemetry {
   const areWhole = all.every(({ samples }) => samples.every(([, value]) => Number.isInteger(value)));
   const isCounter = ({ labels: { __name__ } }: Series) =>
     __name__ === undefined ? areWhole : !__name__.includes('rate');
-  const calls = [...groupBy(edges, ({ edge: { from, to } }) => JSON.stringify([from, to])).values()].flatMap(
+  const calls = [...Map.groupBy(edges, ({ edge: { from, to } }) => JSON.stringify([from, to])).values()].flatMap(
     (some): MeasuredCall[] => {
       const { edge } = some[0] as (typeof some)[0];
       if (some.every(({ samples }) => samples.every(([, value]) => !(value > 0)))) return [];
       // Both ends of a call may report it.
-      const reports = groupBy(some.filter(countsRequests), ({ labels }) => labels.reporter);
+      const reports = Map.groupBy(some.filter(countsRequests), ({ labels }) => labels.reporter);
       const rates = [...reports.values()].map((series) =>
         peakOf(series.flatMap((one) => (isCounter(one) ? ratesOf(one) : one.samples))),
       );

@@ -3,7 +3,6 @@
 import { basename, dirname, join, relative } from 'node:path';
 import { chartFile } from '../../cluster/manifests/project.ts';
 import { objectsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { appendTo } from '../../protocol/multimap.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { environmentOf, wordsOf } from '../sources/environments.ts';
@@ -154,7 +153,7 @@ export class Charts {
           : this.at(owner)?.keys.has(key)
             ? [owner]
             : [])
-          counts.set(folder, getOrCreate(counts, folder, () => 0) + 1);
+          counts.set(folder, counts.getOrInsert(folder, 0) + 1);
       const pathWords = new Set(wordsOf(own));
       const scoreOf = ([folder, count]: [string, number]) =>
         count / keys.length + (words.get(folder) ?? []).filter((word) => pathWords.has(word)).length / 10;

@@ -1,6 +1,5 @@
 /** Finds the targets below a folder, those of production first. */
 
-import { groupBy } from '../../protocol/multimap.ts';
 import { Charts } from './chart-targets.ts';
 import { folderTargets } from './folder-targets.ts';
 import { followPointers, plainLists } from './gitops/follow-pointers.ts';
@@ -58,7 +57,7 @@ export function findTargets(index: RepositoryIndex, search: TargetSearch): Targe
 /** The first target of a name keeps it. One pointer that several clusters apply is named after each. */
 function withDistinctNames(ranked: readonly Target[]): Target[] {
   const taken = new Set<string>();
-  const alike = groupBy(ranked, ({ name, kind, environment }) => `${name} ${kind} ${environment}`);
+  const alike = Map.groupBy(ranked, ({ name, kind, environment }) => `${name} ${kind} ${environment}`);
   const shared = new Map(
     [...alike.values()].flatMap((some) => (some.length > 1 ? some.map((one, i) => [one, i] as const) : [])),
   );

@@ -1,7 +1,7 @@
 /** The targets among plain files. They stay together unless they are of different environments or applications. */
 
 import { basename, dirname, relative } from 'node:path';
-import { addToSet, appendTo, groupBy } from '../../protocol/multimap.ts';
+import { addToSet, appendTo } from '../../protocol/multimap.ts';
 import { type Environment, environmentOf, environmentOfWord, wordsOf } from '../sources/environments.ts';
 import type { RepositoryIndex, SeenFile } from './repository-index.ts';
 import { joinContents, type Target } from './target.ts';
@@ -73,7 +73,7 @@ function byEnvironment(files: readonly SeenFile[], index: RepositoryIndex): File
     const words = wordsOf(basename(step));
     return `${step === path ? words.filter(environmentOfWord) : words}\0${dirname(step)}\0${step === path ? '' : step}`;
   };
-  const variants = groupBy(files, variantOf);
+  const variants = Map.groupBy(files, variantOf);
   const shared = variants.get('') ?? [];
   variants.delete('');
   const sharedBelow = new Map<string, SeenFile[]>();
@@ -108,7 +108,7 @@ function keysOf({ objects, workloads }: SeenFile): string[] {
 /** Splits files that define the same objects, at the highest folder where that helps. The others go with each side. */
 function withoutCollisions(group: FileGroup, shared: readonly SeenFile[] = []): FileGroup[] {
   const top = commonFolder(group.files.map(({ path }) => path));
-  const children = groupBy(
+  const children = Map.groupBy(
     group.files,
     ({ path }) => path.slice(0, path.length - relative(top, path).length) + relative(top, path).split('/')[0],
   );
@@ -143,7 +143,7 @@ function byApplication(group: FileGroup): FileGroup[] {
   );
   // The files of a folder without workloads, such as the routes of a cluster, can each be for another application.
   const placeOf = ({ path }: SeenFile) => (withWorkloads.has(dirname(path)) ? dirname(path) : path);
-  const folders = [...groupBy(group.files, placeOf)].map(([path, files]) => ({
+  const folders = [...Map.groupBy(group.files, placeOf)].map(([path, files]) => ({
     ...joinContents(files),
     path,
     files,
@@ -181,7 +181,7 @@ function byApplication(group: FileGroup): FileGroup[] {
   };
   const isOpen = (one: Folder) => one.hasEntry || [...(companions.get(one) ?? [])].some(({ hasEntry }) => hasEntry);
   const called = new Set(running.flatMap((folder) => [...(needs.get(folder) ?? [])]));
-  const parts = [...groupBy(running, ({ namespace }) => namespace).values()].flatMap((some) => {
+  const parts = [...Map.groupBy(running, ({ namespace }) => namespace).values()].flatMap((some) => {
     const roots = some.filter((one) => isOpen(one) && !called.has(one));
     const covered = reach(roots);
     return roots.length > 1 && some.every((one) => covered.has(one)) ? roots.map((root) => [root]) : [some];

@@ -13,7 +13,6 @@ import { type LocatedValue, readYaml } from '../../cluster/manifests/yaml-text.t
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { fieldsOf, listOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import type { ManifestName } from '../../story/application/application.ts';
 import type { CheckFinding, CheckReport, Obstacle } from '../report/check-report.ts';
@@ -75,7 +74,8 @@ export class RenderedSources {
     if (folder === undefined) return position;
     if (this.#fetched?.position && this.isFetched(file)) return this.#fetched.position;
     const read = () => readYaml(this.#files.rendered?.get(folder) ?? '', { file }).values;
-    const { value } = getOrCreate(this.#values, file, read).findLast((one) => (one.position.line ?? 1) <= line) ?? {};
+    const { value } =
+      this.#values.getOrInsertComputed(file, read).findLast((one) => (one.position.line ?? 1) <= line) ?? {};
     const at = (path: string) => textOf(valueAt(value, path));
     const object = { kind: at('kind'), namespace: at('metadata.namespace') || 'default', name: at('metadata.name') };
     const isAsWritten =

@@ -7,7 +7,6 @@ import { readTextFile } from '../../cluster/manifests/text-file.ts';
 import { readYaml } from '../../cluster/manifests/yaml-text.ts';
 import { type JsonObject, tryParseJson } from '../../protocol/json-object.ts';
 import { fieldsOf, objectsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { addToSet } from '../../protocol/multimap.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { pointerGroups, pointerKinds } from '../sources/deployers.ts';
@@ -87,7 +86,7 @@ export class RepositoryIndex {
 
   /** Returns the files below a folder. A link to a folder is followed only if that is not there under its own name. */
   below(top: string): readonly string[] {
-    return getOrCreate(this.#below, top, () => {
+    return this.#below.getOrInsertComputed(top, () => {
       const paths = [] as string[];
       const links = [] as string[];
       const seen = new Set<string>();
@@ -111,7 +110,7 @@ export class RepositoryIndex {
 
   /** Returns the files of any kind in a folder, as a deployer finds them: also hidden ones, and through no link to a folder. */
   allBelow(folder: string, recurses = true): readonly string[] {
-    return getOrCreate(this.#below, `${recurses}\0${folder}`, () => this.#listAll(folder, recurses));
+    return this.#below.getOrInsertComputed(`${recurses}\0${folder}`, () => this.#listAll(folder, recurses));
   }
 
   #listAll(folder: string, recurses: boolean): string[] {
@@ -141,7 +140,7 @@ export class RepositoryIndex {
   }
 
   file(path: string): SeenFile {
-    return getOrCreate(this.#seen, path, () => lookAt(path, this.textOf(path)));
+    return this.#seen.getOrInsertComputed(path, () => lookAt(path, this.textOf(path)));
   }
 
   /** Returns an empty text for a file that cannot be read. */
@@ -151,7 +150,7 @@ export class RepositoryIndex {
 
   /** Parses the documents of a file. */
   documents(path: string): JsonObject[] {
-    return getOrCreate(this.#documents, path, () =>
+    return this.#documents.getOrInsertComputed(path, () =>
       objectsOf(readYaml(this.file(path).text, { file: path }).values.map(({ value }) => value)),
     );
   }

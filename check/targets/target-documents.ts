@@ -6,7 +6,6 @@ import { flattenList } from '../../cluster/manifests/object.ts';
 import type { UnreadPart } from '../../cluster/manifests/render/render-options.ts';
 import type { LocatedValue } from '../../cluster/manifests/yaml-text.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { PipelineGaps } from '../sources/pipeline-gaps.ts';
 import { readSourceFiles } from '../sources/source-files.ts';
 import type { Target } from './target.ts';
@@ -50,7 +49,7 @@ export class TargetDocuments {
   of(target: Target): RenderedTarget {
     if (this.#earlier !== undefined && !isEdited(target, this.#files)) return this.#earlier.of(target);
     const { neighbours, ...source } = target.source;
-    return getOrCreate(this.#known, JSON.stringify(source), () => {
+    return this.#known.getOrInsertComputed(JSON.stringify(source), () => {
       const gaps = new PipelineGaps();
       const kinds = new KindLookup();
       const fetched = [] as string[];

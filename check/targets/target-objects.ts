@@ -2,7 +2,6 @@
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import type { LocatedValue } from '../../cluster/manifests/yaml-text.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { ChangedTarget, type OtherTarget } from '../changes/changed-target.ts';
 import type { ChangeJudgement } from '../changes/judgement.ts';
@@ -107,7 +106,7 @@ export class ProductionObjects {
   }
 
   #asOther(target: Target): OtherTarget {
-    return getOrCreate(this.#others, target, () => {
+    return this.#others.getOrInsertComputed(target, () => {
       const read = this.#targets.get(target);
       const objects = read ? ownObjectsOf(read) : this.#head.documentsOf(target).documents.flatMap(objectIn);
       const added = this.#changed.get(target)?.changes.filter(({ action }) => action === 'added') ?? [];

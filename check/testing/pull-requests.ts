@@ -1,7 +1,6 @@
 /** Checks small repositories and their changes in this process. Equal runs are played once. */
 
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { TargetsCheck, type TargetsInput } from '../check-targets.ts';
 import { playingOnce } from '../pull-request.ts';
 import { conclusionOf } from '../report/base.ts';
@@ -14,7 +13,7 @@ const player = new TrialPlayer();
 const play = playingOnce(async (job, seed) => player.play(job, seed));
 const reports = new Map<string, Promise<CheckReport>>();
 const cached: NonNullable<TargetsInput['cached']> = (inputs, check) =>
-  getOrCreate(reports, JSON.stringify(inputs), check);
+  reports.getOrInsertComputed(JSON.stringify(inputs), check);
 
 /** Runs a check, and interrupts it once it has failed, as Ctrl-C does before the fixes. */
 export function checkUntilFailed(choice: TargetChoice, more: Partial<TargetsInput> = {}) {

@@ -1,7 +1,6 @@
 /** Checks a first installation: for names that a chart uses twice, and for hooks and waves that wait for a later object. */
 
 import { deepEqual } from '../../protocol/deep-equal.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import { BrokenRun, hasOnlyTimedOut } from '../scenarios/scenario-player.ts';
 import { TestBed } from '../setup/test-bed.ts';
 import type { CheckInput } from '../start/check-input.ts';
@@ -25,7 +24,7 @@ export async function checkInstall(input: CheckInput): Promise<DeploymentReport>
 
 /** Helm creates each object, so the API server refuses the second. Argo CD applies only the last. */
 function findRepeatedNames({ release }: CheckInput, { deployer: { tool } }: Release): Harm[] {
-  return [...groupBy(release?.overwritten ?? [], ({ last }) => last)].flatMap(([last, same]) => {
+  return [...Map.groupBy(release?.overwritten ?? [], ({ last }) => last)].flatMap(([last, same]) => {
     if (tool !== 'Helm' && same.every(({ earlier }) => deepEqual(earlier.object, last.object))) return [];
     const times = same.length === 1 ? 'twice' : `${same.length + 1} times`;
     return {

@@ -1,7 +1,6 @@
 /** What goes wrong in a deployment, and how that gets into a report. */
 
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import { keyOfObject, objectNameOf } from '../../story/application/play/workloads.ts';
 import type { ComparedReport } from '../report/base.ts';
 import type { RankedFinding } from '../report/certainty.ts';
@@ -40,7 +39,7 @@ export function findingsOfHarms(
     application.workloads.find(({ object }) => keyOfObject(object) === keyOfObject(objectNameOf(subject)))?.name ??
     subject.object.metadata.name;
   const sorted = harms.toSorted((a, b) => Number(a.isOld ?? false) - Number(b.isOld ?? false));
-  return [...groupBy(sorted, nameOf)].map(([workload, same]) => {
+  return [...Map.groupBy(sorted, nameOf)].map(([workload, same]) => {
     const findingOf = (some: readonly Harm[]) => mergeHarms(scenario, workload, some, accepted);
     if (scenario === 'update') return findingOf(same);
     // An installation is compared with that of the base, in which another object or field may have been the trouble.

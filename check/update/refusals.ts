@@ -7,7 +7,6 @@ import { hookEventsOf, ownerAnnotation } from '../../cluster/manifests/helm-rele
 import type { Manifest, ManifestProblem } from '../../cluster/manifests/manifests.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { KubernetesObject, PersistentVolumeClaim } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import type { SourceManifest } from '../../story/application/learn/sources.ts';
@@ -81,7 +80,7 @@ function refusedFields(
   const inside = changedPaths(before.object, after.object).filter(
     (path) => restAfterKey(formatPath(path), field) !== undefined,
   );
-  const parts = [...groupBy(inside, (path) => path[depth]).values()];
+  const parts = [...Map.groupBy(inside, (path) => path[depth]).values()];
   const isRefusedAlone = ([path = []]: readonly FieldPath[]) => {
     const part = path.slice(0, depth + 1);
     return isRefused({ ...after, object: withField(before.object, part, fieldAt(after.object, part) ?? null) });

@@ -5,7 +5,6 @@ import { faultKinds } from '../../lab/runs/explore/fault-kinds.ts';
 import { hintedFaultsOf } from '../../lab/runs/explore/hinted-faults.ts';
 import type { SilentRuns, WorkloadReach } from '../../lab/runs/explore/search-reach.ts';
 import type { WorkloadSchedules } from '../../lab/runs/explore/workload-schedules.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { padColumns } from '../../protocol/text/columns.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
@@ -57,11 +56,7 @@ export function describeUntried(search: WorkloadSchedules): string[] {
   const { classics, reach, sweep, timersMs, aim } = search;
   const groups = new Map<string, Map<string, string[]>>();
   const add = (title: string, fault: string) =>
-    getOrCreate(
-      getOrCreate(groups, title, () => new Map()),
-      fault,
-      (): string[] => [],
-    );
+    groups.getOrInsertComputed(title, () => new Map()).getOrInsert(fault, []);
   for (const { workload, fault, of, candidate, state } of classics)
     if (state !== 'tried')
       add(`${shortName(workload)}, ${candidate ? noRuns : 'since the story does not allow it'}`, fault).push(of);

@@ -1,6 +1,5 @@
 /** The columns of a sequence diagram: which addresses belong to each, and how wide they are. */
 
-import { groupBy } from '../../protocol/multimap.ts';
 import { matchesSubject } from '../../protocol/subjects.ts';
 
 /** A column, for all addresses that match one of its patterns. */
@@ -78,7 +77,7 @@ export class Lanes {
   /** Returns only the columns that these addresses need. A later address without a column goes to the last one. */
   neededFor(addresses: Iterable<string>): Lanes {
     const all = [...new Set(addresses)].sort();
-    const own = groupBy(
+    const own = Map.groupBy(
       all.filter((one) => this.isInOthers(one) && this.#ownNameOf(one)),
       this.#ownNameOf,
     );

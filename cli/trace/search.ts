@@ -1,6 +1,5 @@
 /** The search of `troupe trace grep`, in the lines of a listing and in the complete messages. */
 
-import { escapeRegExp } from '../../protocol/text/escape-regexp.ts';
 import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
 import { flag, option, under } from '../shared/cli-command.ts';
 import type { ListingEntry } from './entries.ts';
@@ -63,7 +62,7 @@ export function parseSearch(pattern: string, args: SearchArgs): Search {
 /** Parses a regular expression, or a literal text. @throws UsageError */
 function parsePattern(text: string, { isText, ignoresCase }: { isText: boolean; ignoresCase: boolean }): RegExp {
   try {
-    return new RegExp(isText ? escapeRegExp(text) : text, ignoresCase ? 'gi' : 'g');
+    return new RegExp(isText ? RegExp.escape(text) : text, ignoresCase ? 'gi' : 'g');
   } catch (error) {
     const fix = 'use JavaScript syntax, or search for plain text with -F';
     throw new UsageError((error as Error).message, fix);

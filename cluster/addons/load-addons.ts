@@ -5,7 +5,6 @@ import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { type Addon, placeOf, tokenOf } from '../../actors/addons/addon.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import { isGoProgram } from '../../runtimes/go/modules.ts';
 import { type AddonModule, languageOf, nodePrefix } from '../../runtimes/modules/addon-module.ts';
@@ -72,7 +71,7 @@ function readModule(path: string, isForImage: boolean): AddonModule {
 
 /** Returns a module for an add-on that a test has imported. It exists only in this process. @throws InputError */
 export function moduleOfAddon(addon: Addon): AddonModule {
-  return getOrCreate(imported, addon, () => {
+  return imported.getOrInsertComputed(addon, () => {
     const addons = checkAddons(addon, 'addons');
     const hash = `imported-${imported.size + 1}`;
     loaded.set(hash, addons);

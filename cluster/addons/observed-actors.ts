@@ -6,7 +6,6 @@ import type { Engine } from '../../engine/engine.ts';
 import { describeState } from '../../engine/statechart/state-name.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import type { StatechartStepped } from '../../protocol/evidence.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Message } from '../../protocol/message.ts';
 import { addToSet } from '../../protocol/multimap.ts';
 import type { ActorCourse, ObservedActor, ObservedStep } from '../../protocol/observed-actor.ts';
@@ -143,7 +142,7 @@ export class ObservedActors {
   }
 
   #handleInnerStep(container: string, step: StatechartStepped, atMs: number, onStep: (machine: string) => void): void {
-    const actors = getOrCreate(this.running, container, () => new Map<string, Followed>());
+    const actors = this.running.getOrInsertComputed(container, () => new Map<string, Followed>());
     const { pod, actor: name, machine, status } = step;
     const known = actors.get(name) ?? { address: `${pod}/${name}`, actor: container, names: [machine], changes: [] };
     const value = step.value as StateValue;
@@ -187,7 +186,7 @@ export class ObservedActors {
 
   /** Returns the actors of a machine, in the order of their addresses. */
   of(machine: string): ObservedActor[] {
-    const asked = getOrCreate(this.asked, machine, () => new Set<string>());
+    const asked = this.asked.getOrInsertComputed(machine, () => new Set<string>());
     const known = this.paths.get(machine);
     return this.coursesOf(machine).map(({ address, actor, value, context }) => {
       const matches = (state: StateValue) => {

@@ -3,7 +3,6 @@
 import { lstatSync, readlinkSync } from 'node:fs';
 import { dirname, join, parse, relative, resolve, sep } from 'node:path';
 import { cacheFolder, isInside } from '../../engine/disk/folders.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { disk, isSpecialFile } from './disk.ts';
 import type { Files } from './files.ts';
@@ -26,7 +25,7 @@ const linksMax = 40;
  */
 export function repositoryDisk(named: readonly string[]): RepositoryFiles {
   const workTrees = new Map<string, string | undefined>();
-  const treeOf = (folder: string) => getOrCreate(workTrees, folder, () => workTreeOf(folder));
+  const treeOf = (folder: string) => workTrees.getOrInsertComputed(folder, () => workTreeOf(folder));
   const ways = named.map(follow);
   const namedPaths = ways.map(({ real }) => real).sort((a, b) => a.length - b.length);
   const namedLinks = new Set(ways.flatMap(({ links }) => links.map(({ path }) => path)));

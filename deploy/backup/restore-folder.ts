@@ -10,7 +10,6 @@ import { encodeBlob } from '../../engine/disk/journal.ts';
 import { type NamedBlob, storeBlobs } from '../../engine/disk/named-blobs.ts';
 import { addressOfFile } from '../../engine/disk/shared-folder.ts';
 import { version } from '../../engine/process/version.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { ClusterDocument } from '../hosts/cluster-document.ts';
 import { HostFolder } from '../hosts/host-folder.ts';
 import { ownerOf } from '../hosts/volume-owners.ts';
@@ -91,7 +90,7 @@ function writeContent(path: string, { outline, snapshot, folder }: SavedCluster,
 /** Stores the files of the restoring host among its volumes, and holds the others for their hosts. */
 function divideVolumes(path: string, blobs: readonly NamedBlob[], document: ClusterDocument, host: string): void {
   const byAddress = new Map<string, NamedBlob[]>();
-  for (const blob of blobs) getOrCreate(byAddress, addressOfFile(blob.name), () => []).push(blob);
+  for (const blob of blobs) byAddress.getOrInsert(addressOfFile(blob.name), []).push(blob);
   const own: NamedBlob[] = [];
   for (const [savedAs, ofActor] of byAddress) {
     const owner = ownerOf(document, savedAs);

@@ -1,7 +1,6 @@
 /** The timers and keep-alives that one period of fast-forwarding leaves out, and how each comes back. Times are in µs. */
 
 import { delayOf, type HeartbeatAges, type Renewal } from '../../protocol/fast-forward.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { ActorInstance } from '../core/actor-slot.ts';
 import type { EngineCore } from '../core/engine-core.ts';
 import { type QueuedEvent, Timer } from '../core/queued-event.ts';
@@ -14,7 +13,7 @@ export class RenewalPeriods {
 
   /** Records a renewal. The period that it ends counts if it began after `fromUs`. */
   record(instance: ActorInstance, nowUs: number, fromUs: number): void {
-    const one = getOrCreate(this.measured, instance, () => ({ lastUs: 0, sumUs: 0, count: 0 }));
+    const one = this.measured.getOrInsertComputed(instance, () => ({ lastUs: 0, sumUs: 0, count: 0 }));
     if (one.lastUs > fromUs) {
       one.sumUs += nowUs - one.lastUs;
       one.count++;

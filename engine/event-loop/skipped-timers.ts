@@ -1,7 +1,6 @@
 /** The periodic timers that fast-forwarding skips, and what brings each back at its phase. Times are in µs. */
 
 import type { Question, Repetition } from '../../protocol/fast-forward.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { ActorInstance } from '../core/actor-slot.ts';
 import type { EngineCore } from '../core/engine-core.ts';
 import { type MachineProcessor, processorOf } from '../core/machine-processor.ts';
@@ -63,9 +62,9 @@ export class SkippedTimers {
     const { core } = this;
     const processor = processorOf(core, asker.slot.machine);
     if (processor.isBusy) return undefined;
-    getOrCreate(this.askers, processor, () => new Set()).add(asker);
+    this.askers.getOrInsertComputed(processor, () => new Set()).add(asker);
     for (let hop = core.slotOf(to).instance; hop !== undefined;) {
-      getOrCreate(this.askers, hop, () => new Set()).add(asker);
+      this.askers.getOrInsertComputed(hop, () => new Set()).add(asker);
       const { definition, state, self, chart } = hop;
       const next = definition.nextHop?.(state, message);
       if (next === undefined) {

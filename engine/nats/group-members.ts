@@ -8,7 +8,6 @@
  */
 
 import { randomInt } from 'node:crypto';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { isBundleSubject, unguessableNumber } from './host-routes.ts';
 
 /** NATS gives each probe to one member, so it takes several to find them all. */
@@ -51,7 +50,7 @@ export class GroupMembers {
 
   /** Returns the subject of the member that gets the next frame; undefined to let NATS choose. */
   choose(subject: string): string | undefined {
-    const group = getOrCreate(this.#groups, subject, () => ({ members: new Map(), suspectUntil: 0, usedIn: 0 }));
+    const group = this.#groups.getOrInsertComputed(subject, () => ({ members: new Map(), suspectUntil: 0, usedIn: 0 }));
     group.usedIn = Math.max(group.usedIn, this.#round);
     if (this.#round >= group.suspectUntil || group.members.size === 0) return undefined;
     return [...group.members.keys()][randomInt(group.members.size)];

@@ -4,7 +4,6 @@
  */
 
 import { failure } from '../../protocol/kubernetes/status.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { Requester, RequestSucceeded, UserInfo } from '../../protocol/messages/api.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
@@ -84,7 +83,7 @@ const userByCertificate = new WeakMap<ClientCertificate, UserInfo>();
 /** Returns the user of a certificate: common name and organizations are user and groups, as in kube-apiserver. */
 function certificateUserOf(certificate: ClientCertificate | undefined): UserInfo | undefined {
   if (certificate === undefined || certificate.commonName === '') return undefined;
-  return getOrCreate(userByCertificate, certificate, () =>
+  return userByCertificate.getOrInsertComputed(certificate, () =>
     withAuthenticatedGroup({ name: certificate.commonName, groups: certificate.organizations }),
   );
 }

@@ -4,7 +4,6 @@ import type { Engine } from '../../engine/engine.ts';
 import type { Clock } from '../../engine/event-loop/clock.ts';
 import type { Message, WireMessage } from '../../protocol/message.ts';
 import { escapeToken } from '../../protocol/subjects.ts';
-import { escapeRegExp } from '../../protocol/text/escape-regexp.ts';
 import type { BridgeConnection } from './connection.ts';
 import { Outbox, type QueuedMessage } from './outbox.ts';
 import { checkFields, decodePayload, encode, encodePayload, type FieldRule, RefusalError } from './payloads.ts';
@@ -193,7 +192,7 @@ function compile(pattern = '>'): Pick<RegExp, 'test'> {
   if (pattern === '>') return { test: () => true };
   const tokens = pattern
     .split('.')
-    .map((token) => (token === '*' ? '[^.]+' : token === '>' ? '.+' : escapeRegExp(token)));
+    .map((token) => (token === '*' ? '[^.]+' : token === '>' ? '.+' : RegExp.escape(token)));
   return new RegExp(`^${tokens.join('\\.')}$`);
 }
 

@@ -1,7 +1,5 @@
 /** Field documentation in Kubernetes's own words, read from the comments of the generated types on first use. */
 
-import { getOrCreate } from '../../protocol/memoize.ts';
-
 /** The documentation of one type. */
 export interface TypeDocs {
   readonly description: string | undefined;
@@ -28,7 +26,7 @@ export class FieldDocs {
   }
 
   #typesOf(file: string): ReadonlyMap<string, TypeDocs> {
-    return getOrCreate(this.#files, file, () => readTypes(this.#read(file) ?? ''));
+    return this.#files.getOrInsertComputed(file, () => readTypes(this.#read(file) ?? ''));
   }
 }
 

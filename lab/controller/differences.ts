@@ -1,7 +1,6 @@
 /** The differences between the final objects of two runs, field by field. */
 
 import { type FieldComparison, type FieldDifference, fieldDifferences } from '../../protocol/field-differences.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { type JsonValue, type StableObjects, withoutNumber } from './stable-objects.ts';
 
 /** A field with different values; undefined where it is missing. */
@@ -48,7 +47,7 @@ const knownJson = new WeakMap<object, string>();
 
 function jsonOf(object: JsonValue | undefined): string | undefined {
   if (typeof object !== 'object' || object === null) return JSON.stringify(object);
-  return getOrCreate(knownJson, object, () => JSON.stringify(object));
+  return knownJson.getOrInsertComputed(object, () => JSON.stringify(object));
 }
 
 /**

@@ -2,7 +2,6 @@
 
 import { templateGeneration } from '../../protocol/kubernetes/kinds/apps/daemon-set.ts';
 import { volumeAnnotations } from '../../protocol/kubernetes/kinds/core/volume-binding.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { appendTo } from '../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { StoredObjects } from '../../story/invariants/cluster/stored-objects.ts';
@@ -128,7 +127,7 @@ const known = new WeakMap<KubernetesObject, JsonValue>();
 
 /** Returns what is stable of an object, the same value each time. */
 export function stableObject(resource: string, object: KubernetesObject): JsonValue {
-  return getOrCreate(known, object, () => stablePart(resource, withStableName(object)));
+  return known.getOrInsertComputed(object, () => stablePart(resource, withStableName(object)));
 }
 
 /** Returns an object with the name that it has in every run. */

@@ -1,7 +1,5 @@
 /** The colours and the font of the theme, for what is drawn on a canvas. */
 
-import { getOrCreate } from '../../protocol/memoize.ts';
-
 /** The variables of `app.css` that canvases use. */
 export type ColourName =
   | 'card'
@@ -35,5 +33,5 @@ function themeValue(name: string): string {
   const root = document.documentElement;
   if (theme !== root.dataset.theme) values.clear();
   theme = root.dataset.theme;
-  return getOrCreate(values, name, () => getComputedStyle(root).getPropertyValue(name));
+  return values.getOrInsertComputed(name, () => getComputedStyle(root).getPropertyValue(name));
 }

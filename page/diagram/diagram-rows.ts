@@ -1,7 +1,6 @@
 /** Turns events into lanes and rows: the chosen ones with their states, and between them the waits and the folds. */
 
 import type { ActorWords } from '../../protocol/actor.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { nameOfState } from '../../protocol/words/actor-words.ts';
 import {
   type DiagramDetail,
@@ -122,7 +121,7 @@ export class DiagramRows {
   }
 
   #numberOf(address: string): number {
-    return getOrCreate(this.#lanes, this.#laneOf(address), () => this.#lanes.size);
+    return this.#lanes.getOrInsertComputed(this.#laneOf(address), () => this.#lanes.size);
   }
 }
 

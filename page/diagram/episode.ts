@@ -3,7 +3,6 @@
  * they own, and of the pods that replace them, until the next act on them.
  */
 
-import { groupBy } from '../../protocol/multimap.ts';
 import { kindNamed } from '../../trace/object-mentions.ts';
 import { messageOf } from '../../trace/record-filter.ts';
 import { ObjectFamily, topicsIn } from './object-family.ts';
@@ -89,7 +88,7 @@ function asWord(topic: string): string {
 
 /** Of namesakes, those count whose namespace the sentence names, or else that in which somebody has acted last. */
 function inOneNamespace(topics: readonly string[], words: readonly string[], atMs: number, objects: RunObjects) {
-  const byNamespace = groupBy(topics, namespaceOf);
+  const byNamespace = Map.groupBy(topics, namespaceOf);
   const acted = objects.acts.findLast(
     (act) => act.atMs <= atMs + sameMomentMs && byNamespace.has(namespaceOf(act.topic)),
   );
@@ -103,7 +102,7 @@ function namespaceOf(topic: string): string {
 
 /** Returns the objects in a sentence: the first that it names, and the others of the same list. */
 function topicsNamed(sentence: string, atMs: number, objects: RunObjects): string[] {
-  const byName = groupBy([...objects.all.keys()], (topic) => topic.split(/[ /]/).at(-1)!);
+  const byName = Map.groupBy([...objects.all.keys()], (topic) => topic.split(/[ /]/).at(-1)!);
   const words = sentence.split(/[\s“”"()]+/).map((word) => word.replace(/([:.;]|['’]s)$/, ''));
   const found: string[] = [];
   let lastName = '';

@@ -1,6 +1,5 @@
 /** Some objects with all that belongs to them, such as a Deployment with its ReplicaSets, their pods and their volumes. */
 
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
 import { isStepMessage } from '../../protocol/words/message-words.ts';
 import { topicOf } from '../../replay/export/topics.ts';
@@ -25,7 +24,7 @@ export class ObjectFamily {
   readonly hasTopic = (topic: string): boolean => {
     if (this.#tieCount !== this.#objects.tieCount) this.#members.clear();
     this.#tieCount = this.#objects.tieCount;
-    return getOrCreate(this.#members, topic, () => {
+    return this.#members.getOrInsertComputed(topic, () => {
       // Owners can form a ring.
       this.#members.set(topic, false);
       return this.#isFirst(topic) || this.#objects.tiedTo(topic, this.#ties).some(this.hasTopic);

@@ -1,7 +1,6 @@
 /** The objects of a run with what each belongs to, and what was done to them from outside. */
 
 import { claimNamesOf } from '../../protocol/kubernetes/kinds/core/volume-binding.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
@@ -138,7 +137,7 @@ export class RunObjects {
     const before = new Set(readyEndpointsOf(known?.value));
     const entered = readyEndpointsOf(object).filter((pod) => !before.delete(pod));
     for (const pod of [...entered, ...before])
-      getOrCreate(this.endpointChanges, owner, () => []).push({ atMs, topic: `pods ${namespace}/${pod}` });
+      this.endpointChanges.getOrInsert(owner, []).push({ atMs, topic: `pods ${namespace}/${pod}` });
   }
 
   #forget(topic: string): void {
@@ -152,14 +151,14 @@ export class RunObjects {
     for (const claim of claimNamesOf(pod))
       this.#tie(`persistentvolumeclaims ${pod.metadata.namespace}/${claim}`, 'user', topic);
     if (owner === '') return;
-    const vacancies = getOrCreate(this.#vacancies, owner, () => []);
+    const vacancies = this.#vacancies.getOrInsert(owner, []);
     if (now.version === 1 && before === undefined) this.#tie(topic, 'predecessor', vacancies.shift());
     else if (before !== undefined && hasEnded(now) && !hasEnded(before)) vacancies.push(topic);
   }
 
   #tie(topic: string, tie: ObjectTie, other: string | undefined): void {
     if (other === undefined || this.#ties.get(topic)?.has(other)) return;
-    getOrCreate(this.#ties, topic, () => new Map()).set(other, tie);
+    this.#ties.getOrInsertComputed(topic, () => new Map()).set(other, tie);
     this.tieCount++;
   }
 }

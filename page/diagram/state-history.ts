@@ -2,7 +2,6 @@
 
 import { countBefore } from '../../protocol/binary-search.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { nameOfState } from '../../protocol/words/actor-words.ts';
 import type { DiagramSource, StateFinder } from './diagram-source.ts';
@@ -119,7 +118,7 @@ export class StateHistory {
   }
 
   #enter(address: string, position: number, state: unknown): void {
-    const states = getOrCreate(this.#states, address, () => []);
+    const states = this.#states.getOrInsert(address, []);
     if (deepEqual(states.at(-1)?.state, state)) return;
     if (states.push({ position, state }) > statesMax) states.splice(0, statesMax / 2);
   }

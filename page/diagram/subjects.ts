@@ -3,7 +3,6 @@
  * `request/12`, `incident/1`, `causes/ID`, `effects/ID` or `episode/MS SENTENCE`. Any other text is a search.
  */
 
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { messageId } from '../../protocol/message.ts';
 import { StarPattern } from '../../protocol/star-pattern.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
@@ -142,6 +141,6 @@ function wordTest(word: string): (texts: readonly string[]) => boolean {
   const isExcluded = word.startsWith('-');
   const sought = isExcluded ? word.slice(1) : word;
   const known = new Map<string, boolean>();
-  const matches = (text: string) => getOrCreate(known, text, () => text.toLowerCase().includes(sought));
+  const matches = (text: string) => known.getOrInsertComputed(text, () => text.toLowerCase().includes(sought));
   return (texts) => texts.some(matches) !== isExcluded;
 }

@@ -1,7 +1,6 @@
 /** The records of a trace as compressed tables: messages, timers, log lines, and the transitions of statecharts. */
 
 import { REPLY, REQUEST, SYSTEM } from '../../engine/core/envelope.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { causeId, messageId } from '../../protocol/message.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { MessageDelivered, MessageDropped, RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
@@ -48,7 +47,7 @@ class ValueNumbering {
   readonly #numbers = new Map<string, number>();
 
   numberOf(value: string): number {
-    return getOrCreate(this.#numbers, value, () => this.#numbers.size);
+    return this.#numbers.getOrInsertComputed(value, () => this.#numbers.size);
   }
 
   /** All values, in the order of their numbers. */

@@ -10,7 +10,6 @@ import type { Recorder } from '../../engine/core/recorder.ts';
 import type { RunPace } from '../../engine/event-loop/pace.ts';
 import { describeFault } from '../../faults/commands/describe-fault.ts';
 import type { FaultCommand } from '../../faults/commands/fault-command.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { watchRecords } from '../recorded/watch-trace.ts';
@@ -56,7 +55,10 @@ export class HostsView {
     this.#watcher.onWrite = this.#sentences.handleWrite;
     const states = new StateChanges(epochMs);
     this.taps = new ActorTaps(this, states, (address) =>
-      getOrCreate(this.#activities, address, () => new ReportedActivities(() => this.#activities.delete(address))),
+      this.#activities.getOrInsertComputed(
+        address,
+        () => new ReportedActivities(() => this.#activities.delete(address)),
+      ),
     );
     this.#recorders = [this.#watcher, this.#sentences, states];
     this.#cluster = frame.name;

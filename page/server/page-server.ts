@@ -12,7 +12,6 @@ import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { textBefore } from '../../protocol/cut-text.ts';
 import { tryParseJson } from '../../protocol/json-object.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { type OpenPage, RunSession, type RunSessionOptions } from '../session/run-session.ts';
 import type { PageMessage, ServerMessage } from '../snapshot/page-messages.ts';
 import { builtFolder, pageFile } from './page-files.ts';
@@ -129,7 +128,7 @@ class SocketPage implements OpenPage {
 const texts = new WeakMap<ServerMessage, string>();
 
 function textOf(message: ServerMessage): string {
-  return getOrCreate(texts, message, () => JSON.stringify(message));
+  return texts.getOrInsertComputed(message, () => JSON.stringify(message));
 }
 
 /** Returns whether a request names the server by an address or as localhost: another name may be another site's. */

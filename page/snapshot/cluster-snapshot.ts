@@ -1,6 +1,5 @@
 /** A cluster at one moment, as the page shows it: the sum of all changes until then. */
 
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { addToSet } from '../../protocol/multimap.ts';
 import {
   type ClusterChange,
@@ -62,7 +61,7 @@ export class ClusterSnapshot {
    * them changes.
    */
   podsOn(node: string): readonly ShownPod[] {
-    return getOrCreate(this.#podLists, node, () =>
+    return this.#podLists.getOrInsertComputed(node, () =>
       [...(this.#podsOnNodes.get(node) ?? [])].flatMap((id) => this.pods.get(id) ?? []),
     );
   }

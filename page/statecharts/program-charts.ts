@@ -1,6 +1,5 @@
 /** Draws the machines inside users' programs, when a page first shows them. */
 
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { ChartDrawing } from '../snapshot/chart-drawing.ts';
 import type { ActorReport, ShownMachine } from '../snapshot/page-messages.ts';
 import { layOutProgramChart } from './lay-out.ts';
@@ -22,5 +21,5 @@ async function draw({ chart, ...machine }: ShownMachine): Promise<ShownMachine> 
   if (chart === undefined) return machine;
   // A chart that cannot be laid out must not cost the rest of the page.
   const layOut = () => layOutProgramChart(chart, layOutInNode).catch(() => undefined);
-  return { ...machine, drawing: await getOrCreate(drawings, JSON.stringify(chart), layOut) };
+  return { ...machine, drawing: await drawings.getOrInsertComputed(JSON.stringify(chart), layOut) };
 }

@@ -5,7 +5,6 @@ import { readableLine } from '../../actors/node/container/app/request-line.ts';
 import type { AppContainerState } from '../../actors/node/container/app/state.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { ShownContainer } from '../snapshot/page-messages.ts';
 import { groupOf } from '../snapshot/selected-address.ts';
 import { machinesAfter, summarizeSteps, type TimedStep } from './program-machines.ts';
@@ -53,7 +52,7 @@ export class ContainerHistory implements Recorder {
   readonly spawned = ({ address }: { readonly address: string }, atMs: number): void => {
     if (!isContainer(address)) return;
     const run = { fromMs: atMs - this.#engine.epochMs, steps: [], stepsFromMs: 0 };
-    const containers = getOrCreate(this.#pods, groupOf(address), () => new Map<string, ContainerRun[]>());
+    const containers = this.#pods.getOrInsertComputed(groupOf(address), () => new Map<string, ContainerRun[]>());
     containers.set(address, [...(containers.get(address) ?? []), run].slice(-runsMax));
     this.#running.set(address, run);
   };

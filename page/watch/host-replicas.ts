@@ -1,6 +1,5 @@
 /** Reads the roles of replicas from the records of hosts, which have no steps, and which simply end when a host dies. */
 
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { hostStopped, type TraceRecord } from '../../protocol/trace/records.ts';
 import { lossReasons } from '../../trace/hosts/loss-reasons.ts';
 import { unknownRole } from '../snapshot/cluster-change.ts';
@@ -36,7 +35,7 @@ export class HostReplicas {
   add(address: string, host: string, atMs: number): void {
     if (!/^[^.]+\.master\.[^.]+\.\d+$/.test(address)) return;
     for (const replicas of this.#byHost.values()) replicas.delete(address);
-    getOrCreate(this.#byHost, host, () => new Set()).add(address);
+    this.#byHost.getOrInsertComputed(host, () => new Set()).add(address);
     this.#setRole(address, unknownRole, atMs);
   }
 

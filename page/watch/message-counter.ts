@@ -1,6 +1,5 @@
 /** Counts messages between places: the replicas of the control plane and the nodes, or the zones of a large cluster. */
 
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Message } from '../../protocol/message.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
 import type { MessageCount } from '../snapshot/cluster-change.ts';
@@ -55,7 +54,7 @@ export class PlacedMessageCounter {
   endSecond(): MessageCount[] {
     const sums = new Map<string, Map<string, number>>();
     for (const source of this.#senders.splice(0)) {
-      const counts = getOrCreate(sums, this.#shownName(source), () => new Map());
+      const counts = sums.getOrInsertComputed(this.#shownName(source), () => new Map());
       for (const [target, count] of source.sent) {
         const to = this.#shownName(target);
         counts.set(to, count + (counts.get(to) ?? 0));
@@ -82,6 +81,6 @@ export class PlacedMessageCounter {
     const node = nodeOf(address);
     const name = node ?? replicaPrefix.exec(address)?.[0];
     if (name === undefined) return null;
-    return getOrCreate(this.#byName, name, () => ({ name, isNode: node !== undefined, sent: new Map() }));
+    return this.#byName.getOrInsertComputed(name, () => ({ name, isNode: node !== undefined, sent: new Map() }));
   }
 }

@@ -3,7 +3,6 @@
 import type { TrafficState } from '../../actors/outside/traffic/state.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { latencyBucket, quantileMs } from '../../protocol/latency-buckets.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { TargetsFind } from '../../protocol/messages/balancers.ts';
 import type {
@@ -273,7 +272,7 @@ export class RequestCounter {
   }
 
   #secondOf(service: string): SecondOfService {
-    return getOrCreate(this.#second, service, () => ({
+    return this.#second.getOrInsertComputed(service, () => ({
       answered: 0,
       failed: 0,
       unresolved: 0,
@@ -306,7 +305,7 @@ export class RequestCounter {
 }
 
 function addTo(tally: Tally, key: string, isAnswered: boolean, count = 1): void {
-  getOrCreate(tally, key, (): [number, number] => [0, 0])[isAnswered ? 0 : 1] += count;
+  tally.getOrInsertComputed(key, (): [number, number] => [0, 0])[isAnswered ? 0 : 1] += count;
 }
 
 /** Returns whether a packet is a request, or opens the connection for one. Look-ups and keepalive pings do not count. */

@@ -5,7 +5,6 @@ import { isHollow } from '../../protocol/hollow-nodes.ts';
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import { nodeStatus } from '../../protocol/kubernetes/kinds/core/node.ts';
 import { fieldsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { FastForwardSwitched } from '../../protocol/messages/system.ts';
 import type { Node } from '../../protocol/objects.ts';
 import type { NodePower, NodeUse, ShownNode } from '../snapshot/cluster-change.ts';
@@ -198,7 +197,7 @@ export class WatchedNodes {
   }
 
   #nodeOf(name: string): WatchedNode {
-    return getOrCreate(this.#nodes, name, () => ({
+    return this.#nodes.getOrInsertComputed(name, () => ({
       shown: undefined,
       use: undefined,
       renewedMs: 0,

@@ -3,7 +3,6 @@
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import { startingStatus } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { summarizePod } from '../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { SocketAddress } from '../../protocol/messages/network.ts';
 import type { Pod, Service } from '../../protocol/objects.ts';
 import type { PodHealth, ShownPod } from '../snapshot/cluster-change.ts';
@@ -157,7 +156,11 @@ export class WatchedPods {
 
   /** A pod may run before the API server tells of it, and after it was deleted. */
   #podOf(uid: string): WatchedPod {
-    return getOrCreate(this.#pods, uid, () => ({ shown: undefined, hasBeenReady: false, containers: new Set() }));
+    return this.#pods.getOrInsertComputed(uid, () => ({
+      shown: undefined,
+      hasBeenReady: false,
+      containers: new Set(),
+    }));
   }
 
   #forget(uid: string, { shown, containers }: WatchedPod): void {

@@ -1,7 +1,6 @@
 /** The replicas of the control plane and their roles. */
 
 import { regionsOf } from '../../lab/runs/tracks/state-regions.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { AddonComponent } from '../../runtimes/modules/addon-module.ts';
 import { unknownRole } from '../snapshot/cluster-change.ts';
 import type { ChangeCollector } from './change-collector.ts';
@@ -135,7 +134,7 @@ const knownRoles = new WeakMap<object, string>();
 
 function roleOf(state: unknown): string {
   if (typeof state !== 'object' || state === null) return readRole(state);
-  return getOrCreate(knownRoles, state, () => readRole(state));
+  return knownRoles.getOrInsertComputed(state, () => readRole(state));
 }
 
 /** Returns the role of a component: for etcd the state of its `raft` region, else the outermost state of its chart. */

@@ -9,7 +9,6 @@
  */
 
 import { ownField } from '../copy-object.ts';
-import { getOrCreate } from '../memoize.ts';
 import { plural } from '../text/counts.ts';
 import { applyChange, type FileChange, type FileTable, isSync, movedPaths } from './changes.ts';
 import { sizeOfContent } from './file-content.ts';
@@ -75,7 +74,7 @@ export function survivePowerCut(
   const end = isTearing ? changes.length : committed + someOf(changes.length - committed);
   const writes = splitWrites(changes.slice(0, end));
   const losses = new Map<string, FileLoss>();
-  const lossOf = (path: string) => getOrCreate(losses, path, () => ({ path, writes: 0, bytes: 0, undone: [] }));
+  const lossOf = (path: string) => losses.getOrInsertComputed(path, () => ({ path, writes: 0, bytes: 0, undone: [] }));
   const lose = (path: string, bytes: number) => {
     lossOf(path).writes++;
     lossOf(path).bytes += bytes;
@@ -97,12 +96,13 @@ export function survivePowerCut(
     return (piece: Piece, size: number) => {
       const page = pageOf(piece);
       const isAppended = (page + 1) * pageBytes > size && !isWritten.has(page);
-      return left-- > 0 && (isAppended || getOrCreate(isWritten, page, () => random() < 0.7));
+      return left-- > 0 && (isAppended || isWritten.getOrInsertComputed(page, () => random() < 0.7));
     };
   };
   const survivorsOf = ({ pieces, unsynced }: SplitWrite, size: number) =>
     pieces.filter(
-      (piece) => !unsynced.has(piece) || getOrCreate(fates, unsynced, () => drawFate(unsynced.size))(piece, size),
+      (piece) =>
+        !unsynced.has(piece) || fates.getOrInsertComputed(unsynced, () => drawFate(unsynced.size))(piece, size),
     );
   for (const [i, { change, isWhole }] of changes.entries()) {
     const { path } = change;
@@ -142,7 +142,7 @@ function splitWrites(changes: readonly CachedChange[]): Map<FileChange, SplitWri
     const { path } = change;
     if (change.do === 'write' && ageMs < writeBackMs) {
       const pieces = splitAtPages(change.at, change.bytes);
-      const unsynced = getOrCreate(byPath, path, () => new Set<Piece>());
+      const unsynced = byPath.getOrInsertComputed(path, () => new Set<Piece>());
       for (const piece of pieces) unsynced.add(piece);
       writes.set(change, { pieces, unsynced });
     } else if (change.do === 'rename') {

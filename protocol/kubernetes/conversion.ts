@@ -1,6 +1,6 @@
 /** The conversion of built-in objects between served versions and the version that is stored. */
 
-import { getOrCreate, memoizeByObject } from '../memoize.ts';
+import { memoizeByObject } from '../memoize.ts';
 import type { KubernetesList } from '../messages/api.ts';
 import type { KubernetesObject } from '../objects.ts';
 import type { FieldError } from './field-errors.ts';
@@ -39,5 +39,5 @@ export function convertObject(kind: ResourceKind, object: KubernetesObject): Kub
   const conversion = conversionOf(kind);
   const cache = convertedObjects.get(conversion) ?? new WeakMap<KubernetesObject, KubernetesObject>();
   convertedObjects.set(conversion, cache);
-  return getOrCreate(cache, object, () => conversion.toServed(object));
+  return cache.getOrInsertComputed(object, () => conversion.toServed(object));
 }

@@ -8,7 +8,6 @@ import { ownField } from '../copy-object.ts';
 import { applyChange, type FileChange, type FileTable, isSync } from '../files/changes.ts';
 import { type AttemptedChange, afterFailedSyncs } from '../files/failed-syncs.ts';
 import { type FileLoss, survivePowerCut, writeBackMs, writesLost } from '../files/power-cut.ts';
-import { getOrCreate } from '../memoize.ts';
 import type { StoredVolumes, VolumeDamage, VolumeWrite, VolumeWritten } from './container.ts';
 import { isInCloud, type MutableVolumes, type VolumeFiles } from './volume-files.ts';
 
@@ -206,7 +205,7 @@ function attemptedChanges(
     const isOnDisk = i < writes.length - unsynced || write.decay !== undefined;
     const hasSynced = isOnDisk && !failed.has(batchName(write));
     const ageMs = isOnDisk || (write.isCached && !isFailing) ? ageOf(write, at) : 0;
-    const changes = getOrCreate(byVolume, write.volume, () => []);
+    const changes = byVolume.getOrInsert(write.volume, []);
     const isWhole = write.batch === undefined;
     for (const change of changesOf(write)) {
       if (hasSynced || !isSync(change)) changes.push({ change, ageMs, isWhole });

@@ -1,7 +1,6 @@
 /** The response to a watch, and the encoding of its events. Events that several watches send in the same form are encoded once. */
 
 import { failure } from '../kubernetes/status.ts';
-import { getOrCreate } from '../memoize.ts';
 import type { Message } from '../message.ts';
 import type { ObjectChanged } from '../messages/api.ts';
 import type { Status } from '../objects.ts';
@@ -56,7 +55,7 @@ const frame = memoizeByEvent(writeEventFrame);
 function memoizeByEvent(write: EncodeEvent): EncodeEvent {
   const written = new WeakMap<object, Uint8Array>();
   return (event) => {
-    return getOrCreate(written, event, () => write(event));
+    return written.getOrInsertComputed(event, () => write(event));
   };
 }
 
@@ -69,7 +68,7 @@ function writeLine({ type, object }: RepresentedEvent): Uint8Array {
 
 /** Returns the JSON of an object. After a reconnection watches get their own events, but the object is the same. */
 function textOf(object: object): string {
-  return getOrCreate(texts, object, () => JSON.stringify(object));
+  return texts.getOrInsertComputed(object, () => JSON.stringify(object));
 }
 
 function writeEventFrame({ type, object }: RepresentedEvent): Uint8Array {

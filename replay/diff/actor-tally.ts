@@ -2,7 +2,6 @@
 
 import { CONTROL } from '../../engine/core/envelope.ts';
 import type { StopReason } from '../../protocol/actor.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 
 /** The counts of one actor. */
@@ -37,6 +36,6 @@ export class ActorTally {
   }
 
   #rowOf(address: string): ActorRow {
-    return getOrCreate(this.rows, address, () => ({ address, sent: new Map(), lives: 0, ends: new Map() }));
+    return this.rows.getOrInsertComputed(address, () => ({ address, sent: new Map(), lives: 0, ends: new Map() }));
   }
 }

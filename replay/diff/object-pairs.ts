@@ -1,6 +1,5 @@
 /** Pairs of corresponding objects of two runs: with the same name, or with names generated for the same owner. */
 
-import { groupBy } from '../../protocol/multimap.ts';
 import { normalizeJson, normalizeText } from './fields.ts';
 import type { ObjectLifetime } from './object-history.ts';
 
@@ -41,7 +40,7 @@ function pairGroup(first: readonly ObjectLifetime[], second: readonly ObjectLife
     () => '',
   ];
   for (const keyOf of keys) {
-    const waiting = groupBy(right, keyOf);
+    const waiting = Map.groupBy(right, keyOf);
     left = left.filter((instance) => {
       const partner = waiting.get(keyOf(instance))?.shift();
       if (partner !== undefined) pairs.push([instance, partner]);

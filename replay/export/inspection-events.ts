@@ -5,7 +5,6 @@ import type { AnyEventObject } from 'xstate';
 import { CONTROL } from '../../engine/core/envelope.ts';
 import { externalActorKind } from '../../engine/external-actor.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { ActorEnded, TraceRecord } from '../../protocol/trace/records.ts';
 import { RecentMap } from './recent-map.ts';
 
@@ -103,7 +102,8 @@ export class InspectionEvents {
     session.isAnnounced = true;
     const parentSession = this.#living.get(parent);
     const parentId = parentSession && this.#announce(parentSession);
-    const chart = kind === externalActorKind ? undefined : getOrCreate(this.#charts, kind, () => this.#chartOf(kind));
+    const chart =
+      kind === externalActorKind ? undefined : this.#charts.getOrInsertComputed(kind, () => this.#chartOf(kind));
     const definition = chart || JSON.stringify({ id });
     const snapshot = { status: 'active', value } as const;
     this.#send({ type: '@xstate.actor', ...this.#head(id), name: id, parentId, definition, snapshot });

@@ -9,7 +9,6 @@
 import { hash } from 'node:crypto';
 import { REPLY, REQUEST, STREAM_MESSAGE, STREAM_OPEN, SYSTEM } from '../../engine/core/envelope.ts';
 import { PodNames } from '../../lab/runs/tracks/pod-names.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { causeId, messageId } from '../../protocol/message.ts';
 import type {
   MessageDelivered,
@@ -314,7 +313,7 @@ class SpanWriter {
   }
 
   #resource(address: string): Resource {
-    return getOrCreate(this.#resources, address, () => resourceOf(address, this.#pods));
+    return this.#resources.getOrInsertComputed(address, () => resourceOf(address, this.#pods));
   }
 
   /** Returns the kind of a span. Messages within one process are internal calls. */

@@ -2,7 +2,6 @@
 
 import { conditionStatus, isReady } from '../../protocol/kubernetes/conditions.ts';
 import { workloadOf } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import type { CourseSource } from './course-reader.ts';
 import type { RecordedFlow } from './flow-log.ts';
@@ -47,12 +46,12 @@ export function courseOf({ changes, flows, objects }: CourseSource, endMs: numbe
     const either = object ?? before;
     if (either === undefined || atMs > endMs) continue;
     if (either.kind === 'Node' && object !== undefined) {
-      const series = getOrCreate(nodes, object.metadata.name, () => []);
+      const series = nodes.getOrInsert(object.metadata.name, []);
       // A node that has just registered is not Ready yet.
       if (series.length > 0 || conditionStatus(object, 'Ready') !== 'False')
         extend(series, atMs, Number(!isReady(object)));
     } else if (either.kind === 'Pod') {
-      const workload = getOrCreate(workloads, nameOf(either), () => ({ ready: [], restarts: 0 }));
+      const workload = workloads.getOrInsertComputed(nameOf(either), () => ({ ready: [], restarts: 0 }));
       extend(workload.ready, atMs, (workload.ready.at(-1)?.[1] ?? 0) + countReady(object) - countReady(before));
       if (atMs >= 0 && object && before) workload.restarts += Math.max(0, restartsOf(object) - restartsOf(before));
     }

@@ -6,7 +6,6 @@ import { componentTableOf } from '../../faults/component-table.ts';
 import { FaultError } from '../../faults/fault-error.ts';
 import { isPlace } from '../../faults/fault-target.ts';
 import { faultCatalog, formOf } from '../../faults/kinds/fault-catalog.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import { matchesSubject, nodeOf } from '../../protocol/subjects.ts';
 
 import { listNames } from '../../protocol/text/lists.ts';
@@ -96,7 +95,7 @@ function injectedFault(incident: Incident, origin: FaultOrigin): IncidentFault {
 /** An outage is one fault, with a step for each host that it hit at once. The moments in which hosts move later are left out. */
 function outageFault(incident: Incident, { what, toMs, absences, ...outage }: HostFault): IncidentFault {
   const fromMs = Math.max(outage.fromMs, -earlierMs);
-  const steps = [...groupBy(absences, ({ host }) => host).values()].flatMap(([first, ...later]) => {
+  const steps = [...Map.groupBy(absences, ({ host }) => host).values()].flatMap(([first, ...later]) => {
     if (first === undefined || first.fromMs > fromMs + sameMomentMs) return [];
     // A host that was away for long is still fenced off when it returns.
     const untilMs = later.reduce(

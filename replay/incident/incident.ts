@@ -2,7 +2,6 @@
 
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import { isKubeletKind } from '../../protocol/hollow-nodes.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { RunHeader } from '../../trace/format/header.ts';
 import type { HostLog } from '../../trace/outline/host-log.ts';
@@ -42,7 +41,7 @@ export function readIncident(reader: TraceReader, header: RunHeader): Incident {
     if (record.what === 'actor.saved') handleActor(record.state as SavedActor);
     else if (record.what === 'actor.spawned') {
       handleActor(record);
-      if (record.parent === '') getOrCreate(starts, record.address, () => []).push(record.clockMs - beginMs);
+      if (record.parent === '') starts.getOrInsert(record.address, []).push(record.clockMs - beginMs);
     }
   }
 

@@ -2,7 +2,6 @@
 
 import type { Mvcc } from '../../actors/control-plane/etcd/store/mvcc.ts';
 import { collectionPrefix } from '../../protocol/kubernetes/storage/storage-keys.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { KubernetesList, ObjectChanged, RequestTarget } from '../../protocol/messages/api.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
@@ -154,7 +153,7 @@ export class ObjectLog {
     if (type.startsWith('object.delete') || subresource === 'eviction') {
       // The aggregated APIs have no place in etcd, and nothing can be deleted there.
       const key = collectionPrefix(resource, namespace) + name;
-      getOrCreate(this.#deletions, key, () => []).push({ ...write, toMs: atMs });
+      this.#deletions.getOrInsert(key, []).push({ ...write, toMs: atMs });
       return;
     }
     if (subresource === 'status' && writer === 'client') this.statusWrites++;
@@ -185,7 +184,7 @@ export class ObjectLog {
 }
 
 function add(versions: Map<string, SeenVersion>, version: SeenVersion): void {
-  const known = getOrCreate(versions, `${version.revision} ${version.key}`, () => version);
+  const known = versions.getOrInsertComputed(`${version.revision} ${version.key}`, () => version);
   known.atMs = Math.min(known.atMs, version.atMs);
 }
 

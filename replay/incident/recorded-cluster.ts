@@ -4,7 +4,6 @@ import { localModuleOf } from '../../cluster/addons/load-addons.ts';
 import { type ClusterSpec, defaultCapacity, type NodeGroup, singleControlPlane } from '../../cluster/cluster-spec.ts';
 import { controlPlaneComponents } from '../../faults/fault-target.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { CloudNodeGroup } from '../../protocol/messages/cloud.ts';
 import { groupLabel, type NodeConfig } from '../../protocol/node-config.ts';
 import type { KubernetesObject, Node } from '../../protocol/objects.ts';
@@ -140,7 +139,7 @@ function familiesOf(machines: readonly Machine[]): Map<string, Map<number, Machi
   const byStem = new Map<string, Machine[]>();
   for (const machine of machines) {
     const stem = /^(.*\D|)[1-9]\d{0,6}$/.exec(machine.config.name)?.[1];
-    if (stem !== undefined) getOrCreate(byStem, stem, () => []).push(machine);
+    if (stem !== undefined) byStem.getOrInsert(stem, []).push(machine);
   }
   const families = [...byStem].map(([stem, members]) => {
     const numbered = (prefix: string) =>

@@ -1,7 +1,6 @@
 /** The pods of a trace. Those of a story have other names, so it finds them by their workloads and nodes. */
 
 import { isMirror, workloadOf } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import type { PodChoice } from '../../story/format/target.ts';
 import type { Incident } from './incident.ts';
@@ -64,8 +63,8 @@ export function placementsOf({ changes }: Incident, firstFaultMs: number): Timed
     )
       continue;
     if (atMs > Math.max(0, firstFaultMs) && !(atMs - (writtenMs.get(workload) ?? Number.NaN) < rolloutMs)) continue;
-    const nodes = getOrCreate(bySecond, Math.floor(atMs / 1000), () => new Map());
-    getOrCreate(nodes, hasOwnName(pod) ? (podChoiceOf(pod) as string) : workload, (): string[] => []).push(node);
+    const nodes = bySecond.getOrInsertComputed(Math.floor(atMs / 1000), () => new Map());
+    nodes.getOrInsert(hasOwnName(pod) ? (podChoiceOf(pod) as string) : workload, []).push(node);
   }
   return [...bySecond].map(([second, nodes]) => ({ atMs: second * 1000, nodes: Object.fromEntries(nodes) }));
 }

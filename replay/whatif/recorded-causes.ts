@@ -2,7 +2,6 @@
 
 import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { describeWrite, isWrite, type WriteBody } from '../../protocol/text/api-writes.ts';
 import {
   type CommandInput,
@@ -106,7 +105,7 @@ function changesIn(inputs: readonly RecordedInput[]): RecordedCause[] {
       const body = deed.args[2] as WriteBody;
       const what = describeInput(deed);
       const startMs = starts.startOf(deed.by, body, msOf(input));
-      getOrCreate(found, `${startMs} ${what}`, () => causeOf('change', what, startMs, [])).inputs.push(input);
+      found.getOrInsertComputed(`${startMs} ${what}`, () => causeOf('change', what, startMs, [])).inputs.push(input);
     } else if (deed.do === 'stop') {
       const cause = causeOf('change', describeInput(deed), msOf(input), [input]);
       found.set(input, cause);

@@ -7,7 +7,6 @@ import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.
 import { combineRecorders, type Recorder } from '../../engine/core/recorder.ts';
 import type { RunCheckpoint } from '../../engine/input-replay.ts';
 import { EngineFaults } from '../../faults/fault-context.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
 import { isWrite, type WriteBody } from '../../protocol/text/api-writes.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
@@ -83,7 +82,7 @@ export class RerunWithChange implements Branch {
     this.recorder = combineRecorders([
       this.#record.recorder,
       { sent: (message, at) => this.#objects.handleMessage(message, at - header.epochMs) },
-      { spawned: ({ address }, at) => void getOrCreate(this.#spawnedMs, address, () => at - header.epochMs) },
+      { spawned: ({ address }, at) => void this.#spawnedMs.getOrInsertComputed(address, () => at - header.epochMs) },
     ]) as Recorder;
   }
 

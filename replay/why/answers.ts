@@ -1,7 +1,5 @@
 /** Sorts the links of explanations into the three parts of an answer. The result is plain data. */
 
-import { getOrCreate } from '../../protocol/memoize.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { Cause, CauseChain } from '../../protocol/reasons/cause.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
 import type { RunQuestion } from '../../story/outcome.ts';
@@ -65,7 +63,7 @@ export function answerOf(headline: string, all: readonly Explanation[], atMs = I
         if (told.some((one) => one.text === text || (event && one.event === event))) continue;
         const last = alike.findLast((one) => one.event && part.includes(one));
         if (isNew) part.push(link);
-        else if (event && last) getOrCreate(unnamed, last, () => new Set<string>()).add(text);
+        else if (event && last) unnamed.getOrInsertComputed(last, () => new Set<string>()).add(text);
       }
     }
   };
@@ -98,7 +96,7 @@ export function explainRecovery(facts: RunFacts, workload: VersionList, fromMs: 
     follow(facts, explainWorkloadWait(facts, workload, fromMs + ((i + 0.5) / sampleCount) * (toMs - fromMs))),
   );
   const waits = samples.filter(({ links }) => links.length > 0);
-  const kinds = [...groupBy(waits, ({ links }) => links[0]?.code).values()];
+  const kinds = [...Map.groupBy(waits, ({ links }) => links[0]?.code).values()];
   const most = Math.max(...kinds.map(({ length }) => length));
   return kinds
     .filter((alike) => alike.length >= Math.min(most, sampleCount / 3) || alike.some(({ cause }) => cause))

@@ -1,7 +1,6 @@
 /** The failed requests of a trace, grouped by their causes, and the way of each. The result is plain data. */
 
 import type { FailureKind } from '../../protocol/messages/traffic.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { workloadOfPod } from '../../story/play/causes/wait-chain.ts';
 import { type OutlinedTrace, outlineOf } from '../../trace/outline/trace-outline.ts';
@@ -72,7 +71,7 @@ export class FailedRequests {
     const facts = this.facts;
     const named = facts.events.all.filter((event) => event.what !== '' && !facts.isSetUp(event));
     named.sort((a, b) => a.momentMs - b.momentMs);
-    return [...groupBy(named, ({ kind, momentMs }) => `${kind} ${momentMs}`).values()];
+    return [...Map.groupBy(named, ({ kind, momentMs }) => `${kind} ${momentMs}`).values()];
   }
 
   /** Returns the names of these moments. */
@@ -89,7 +88,7 @@ export class FailedRequests {
   groups(): FailureGroup[] {
     // What fails during the set-up must not stand for what a fault does later.
     const firstEventMs = this.events[0]?.atMs ?? 0;
-    const found = groupBy(this.#explainAll(), ({ client, target, failure, status, endedMs, explanation }) => {
+    const found = Map.groupBy(this.#explainAll(), ({ client, target, failure, status, endedMs, explanation }) => {
       const { links, cause } = explanation;
       const codes = links.filter(({ role }) => !role).map(({ code }) => code);
       return [client, target, failure, status, codes, cause?.kind, cause?.momentMs, endedMs < firstEventMs].join('\n');

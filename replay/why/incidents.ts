@@ -1,7 +1,6 @@
 /** Joins the failed requests that have one trigger to an incident, whichever way each of them failed. */
 
 import { deepEqual } from '../../protocol/deep-equal.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import { answerOf, describePeriod, explainRecovery, type WhyAnswer } from './answers.ts';
 import { type Explanation, gistOf, onlyEvents, rootOf } from './explain/explanation.ts';
@@ -37,7 +36,7 @@ export function findIncidents(
   failed: readonly ExplainedRequest[],
   firstEventMs: number,
 ): RequestIncident[] {
-  const byRoot = [...groupBy(failed, ({ explanation }) => rootOf(explanation)).values()].flatMap((all) => {
+  const byRoot = [...Map.groupBy(failed, ({ explanation }) => rootOf(explanation)).values()].flatMap((all) => {
     const early = all.filter(({ endedMs, explanation }) => endedMs < firstEventMs && !explanation.cause);
     const isOver = (early.at(-1)?.endedMs ?? Infinity) < firstEventMs - promptMs && early.length < all.length;
     return isOver ? [early, all.slice(early.length)] : [all];
@@ -78,13 +77,13 @@ function incidentOf(facts: RunFacts, all: readonly ExplainedRequest[]): RequestI
   const fromMs = sentMs[0] ?? 0;
   const toMs = sentMs.at(-1) ?? 0;
   const wayOf = ({ links }: Explanation) => links.map(({ code, role, event }) => `${code}${role}${event?.what}`).join();
-  const ways = [...groupBy(all, (one) => wayOf(one.explanation)).values()].sort((a, b) => b.length - a.length);
+  const ways = [...Map.groupBy(all, (one) => wayOf(one.explanation)).values()].sort((a, b) => b.length - a.length);
   const explanations = ways.map((alike, i) => {
     const { explanation } = alike[0] as ExplainedRequest;
     const isCommon = i === 0 || alike.length >= leastShare * all.length;
     return isCommon ? explanation : onlyEvents(explanation);
   });
-  const recoveries = [...groupBy(all, ({ explanation }) => explanation.missing?.workload)].flatMap(
+  const recoveries = [...Map.groupBy(all, ({ explanation }) => explanation.missing?.workload)].flatMap(
     ([workload, some]) => {
       const firstMs = some[0]?.endedMs ?? 0;
       const lastMs = some.at(-1)?.sentMs ?? 0;

@@ -3,7 +3,6 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { Addon } from '../../actors/addons/addon.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { type AddonModule, describeModule } from '../modules/addon-module.ts';
@@ -39,7 +38,7 @@ export function readGoModule(path: string): AddonModule {
   const source = resolve(path);
   const { file, hash } = stats.isDirectory()
     ? buildGoPackage(path)
-    : getOrCreate(readBinaries, `${source} ${stats.ctimeMs}`, () => readBinary(path));
+    : readBinaries.getOrInsertComputed(`${source} ${stats.ctimeMs}`, () => readBinary(path));
   const { main, leftOut } = checkMark(file, path);
   // Troupe's own programs and components have names without a slash.
   const names = [main.includes('/') ? main : `./${main}`];
@@ -77,7 +76,7 @@ function checkMark(file: string, shown: string): BinaryMark {
 /** Returns the add-on with the program of a module. It builds nothing. @throws InputError if the binary is not here */
 export function goAddonOf(module: AddonModule): Addon {
   const [name = ''] = module.names;
-  return getOrCreate(loaded, `${module.hash} ${name}`, () => {
+  return loaded.getOrInsertComputed(`${module.hash} ${name}`, () => {
     binaryOf(module);
     return { name, programs: [goProgram(name, () => readFileSync(binaryOf(module)), module)] };
   });

@@ -3,7 +3,6 @@
 import { realpathSync, statSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { Addon } from '../../actors/addons/addon.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { type AddonModule, describeModule, type NodeImage, nodePrefix } from '../modules/addon-module.ts';
@@ -69,7 +68,7 @@ export function withIncludeOf(others: readonly AddonModule[], module: AddonModul
 /** Returns the add-on with the program of a module. @throws InputError if its image is not here, and cannot be built */
 export function nodeAddonOf(module: AddonModule): Addon {
   const [name = ''] = module.names;
-  return getOrCreate(loaded, `${module.node?.image} ${name}`, () => {
+  return loaded.getOrInsertComputed(`${module.node?.image} ${name}`, () => {
     checkMachine(module.file);
     checkRelease(module);
     imageOf(module);

@@ -6,7 +6,6 @@ import { isReady } from '../../protocol/kubernetes/conditions.ts';
 import { budgetStatus } from '../../protocol/kubernetes/kinds/policy/pod-disruption-budget.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import { toleratesTaint } from '../../protocol/kubernetes/selectors/tolerations.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type { Node, Pod, PodDisruptionBudget } from '../../protocol/objects.ts';
 import { joinNames, listNames } from '../../protocol/text/lists.ts';
 import type { NodeChoice } from '../format/target.ts';
@@ -86,7 +85,7 @@ export function describeDrain(
   node: string,
   pods: readonly Pod[] = evictablePods(context, node),
 ): string {
-  const groups = [...groupBy(pods, (pod) => describeObstacle(context, pod))];
+  const groups = [...Map.groupBy(pods, (pod) => describeObstacle(context, pod))];
   const reasons = groups.map(([obstacle, some]) => `${namesOf(some)}: ${obstacle}`);
   return `the drain of ${node} ${pods.length === 0 ? 'has not yet seen that its pods are gone' : `waits for ${reasons.join('; and for ')}`}`;
 }

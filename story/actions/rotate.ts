@@ -4,7 +4,7 @@ import type { Waits } from '../../cluster/kubectl/pass-time.ts';
 import { isReady } from '../../protocol/kubernetes/conditions.ts';
 import { budgetStatus } from '../../protocol/kubernetes/kinds/policy/pod-disruption-budget.ts';
 import { controllerOf, objectKey } from '../../protocol/kubernetes/meta.ts';
-import { appendTo, groupBy } from '../../protocol/multimap.ts';
+import { appendTo } from '../../protocol/multimap.ts';
 import type { Node, Pod, PodDisruptionBudget } from '../../protocol/objects.ts';
 import { listNames } from '../../protocol/text/lists.ts';
 import type { RotatedPool } from '../format/action-fields.ts';
@@ -191,7 +191,7 @@ class Rotation {
   }
 
   byZone(nodes: readonly string[]): string[][] {
-    return [...groupBy(nodes, (node) => this.#context.cluster.nodesByName.get(node)?.zone).values()];
+    return [...Map.groupBy(nodes, (node) => this.#context.cluster.nodesByName.get(node)?.zone).values()];
   }
 
   *cordon(nodes: readonly string[]): Waits<void> {

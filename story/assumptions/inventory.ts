@@ -11,7 +11,6 @@ import { injectIstio } from '../../protocol/istio-injection.ts';
 import { isSidecar } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { controllerOf } from '../../protocol/kubernetes/meta.ts';
 import { findKind } from '../../protocol/kubernetes/resources.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { type ClusterInventory, type InventoryContainer, titleOf } from '../../protocol/model-scope.ts';
 import type { Container, KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { parseProgram } from '../../protocol/parse-program.ts';
@@ -100,7 +99,7 @@ export class Inventory implements ClusterInventory {
   }
 
   #programOf(image: string): ImageProgram {
-    return getOrCreate(this.#programs, image, () => ({
+    return this.#programs.getOrInsertComputed(image, () => ({
       ...findProgram(this.images, image),
       ...(findCredentials(this.images, image) && { isPrivate: true }),
     }));

@@ -3,7 +3,7 @@
 import { ownField } from '../../protocol/copy-object.ts';
 import { decodeBase64Text } from '../../protocol/kubernetes/base64.ts';
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
-import { getOrCreate, memoizeByObject } from '../../protocol/memoize.ts';
+import { memoizeByObject } from '../../protocol/memoize.ts';
 import type { ClusterInventory, InventoryContainer } from '../../protocol/model-scope.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 
@@ -56,7 +56,7 @@ export class Configuration {
         isSecret ||= variables.get(name)?.holder?.kind === 'Secret';
         return variables.get(name)?.text ?? all;
       });
-      const addresses = getOrCreate(this.#addresses, text, () => addressesIn(text));
+      const addresses = this.#addresses.getOrInsertComputed(text, () => addressesIn(text));
       return addresses.map((address) => ({ ...address, source, place, holder, isSecret }));
     };
     return [

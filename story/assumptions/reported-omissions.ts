@@ -11,7 +11,6 @@ import { type Omission, tcpProbeTimeoutMessage } from '../../protocol/assumption
 import type { Evidence } from '../../protocol/evidence.ts';
 import { fastForwardLogs } from '../../protocol/fast-forward.ts';
 import { findResource } from '../../protocol/kubernetes/resources.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectWatch } from '../../protocol/messages/api.ts';
 import type { NameResolved, PacketForward } from '../../protocol/messages/network.ts';
@@ -106,7 +105,7 @@ export class ReportedOmissions implements Recorder {
     const key = keyOfOmission(omission);
     if (kept.size < keptMax) kept.set(key, omission);
     if (podUid === undefined || !kept.has(key)) return;
-    const pods = getOrCreate(this.pods, key, () => new Set<string>());
+    const pods = this.pods.getOrInsertComputed(key, () => new Set<string>());
     if (pods.size < keptMax) pods.add(podUid);
   }
 }

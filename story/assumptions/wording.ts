@@ -2,7 +2,6 @@
 
 import type { AssumptionName, Omission } from '../../protocol/assumptions.ts';
 import { kwokEquivalentOf } from '../../protocol/kubernetes/kwok.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 
@@ -120,7 +119,7 @@ function describeCauses(omissions: readonly Omission[]): string {
       .replace(/\bcontainer [\w-]+/, 'container')
       .replaceAll(owner, '')
       .replaceAll(subject, '');
-  const sentences = [...groupBy(omissions, causeOf).values()].map((alike) => {
+  const sentences = [...Map.groupBy(omissions, causeOf).values()].map((alike) => {
     const [, ...others] = new Set(alike.map(({ subject, owner = subject }) => owner));
     // An object only has the same trouble. Any other subject, such as a command, is a cause of its own.
     const most = others.every((one) => /^[A-Z]\w*\//.test(one)) ? 3 : 2 * causesMax;

@@ -1,7 +1,6 @@
 /** Keeps the contents of Secrets and passwords out of what an import writes, and finds what else may be confidential. */
 
 import { isJsonObject, type JsonObject } from '../../protocol/json-object.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { KubernetesObject, Secret } from '../../protocol/objects.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
@@ -117,7 +116,7 @@ export function describeConfidential(written: unknown): string[] {
       const title = isCustom ? 'custom fields' : freeTextFields.get(field);
       const names = title === undefined ? [] : namesIn(inner);
       if (owner !== undefined && title !== undefined && names.length > 0) {
-        getOrCreate(owners, title, () => new Set()).add(owner);
+        owners.getOrInsertComputed(title, () => new Set()).add(owner);
         for (const name of names) if (credentialName.test(name)) suspects.add(name);
       }
       visit(inner, owner, field);

@@ -4,7 +4,6 @@
  */
 
 import { targetOf } from '../../protocol/client-history.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { CallsRequest } from '../../protocol/messages/container.ts';
 import type { Story } from '../format/story.ts';
 import type { CalmRun } from '../invariants/clients/client-runs.ts';
@@ -27,9 +26,11 @@ export function calmRunOf(script: PreparedStory): CalmRun {
   return (target) => {
     if (roles !== undefined) return roles.get(target);
     const key = JSON.stringify([script.seed, date, { ...cluster, addons: cluster?.addons?.map(({ hash }) => hash) }]);
-    const known = getOrCreate(played, script.manifests.first, () => new Map());
+    const known = played.getOrInsertComputed(script.manifests.first, () => new Map());
     if (!known.has(key) && known.size >= keptRuns) known.clear();
-    roles = getOrCreate(known, key, () => play({ ...script, story: { name, date, cluster, manifests } as Story }));
+    roles = known.getOrInsertComputed(key, () =>
+      play({ ...script, story: { name, date, cluster, manifests } as Story }),
+    );
     return roles.get(target);
   };
 }

@@ -8,7 +8,6 @@ import { isReady } from '../../protocol/kubernetes/conditions.ts';
 import { isEndpointReady } from '../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
 import { splitKey } from '../../protocol/kubernetes/meta.ts';
 import type { Balancing } from '../../protocol/messages/cloud.ts';
-import { groupBy } from '../../protocol/multimap.ts';
 import type {
   DaemonSet,
   EndpointSlice,
@@ -260,7 +259,10 @@ export function lacksEndpoints(context: LagContext & Pick<RunState, 'addresses' 
   const nodes =
     context.site === undefined && cluster.replacementOf('kube-proxy') === undefined ? readyNodes(context) : [];
   const containersOf = (pod: Pod) => actorsOf(context, pod).containers;
-  const workloads = groupBy(servingPods(context), ({ metadata }) => metadata.ownerReferences?.[0]?.uid ?? metadata.uid);
+  const workloads = Map.groupBy(
+    servingPods(context),
+    ({ metadata }) => metadata.ownerReferences?.[0]?.uid ?? metadata.uid,
+  );
   const hasProxy = (pod: Pod) => containersOf(pod).some((one) => engine.read(one, 'endpoints') !== undefined);
   return (
     isProxyBehind(context) ||

@@ -2,7 +2,6 @@
 
 import { type LateResults, wholeSecond } from '../../actors/outside/traffic/measurements.ts';
 import { quantileMs } from '../../protocol/latency-buckets.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { FailureKind, TrafficSecond } from '../../protocol/messages/traffic.ts';
 import type { FaultPhase } from '../format/condition-fields.ts';
 import type { CauseCounts } from './causes/cause-counts.ts';
@@ -87,7 +86,7 @@ export function placeSeconds(
   const moved = new Map<number, TrafficSecond[]>();
   for (const one of late) {
     const at = placeOf(one);
-    if (at !== one.at) getOrCreate(moved, one.at, () => []).push({ ...one, at });
+    if (at !== one.at) moved.getOrInsert(one.at, []).push({ ...one, at });
   }
   const all = seconds.flatMap((second) => {
     const others = mergeSeconds(moved.get(second.at) ?? []);

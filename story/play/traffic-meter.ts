@@ -7,7 +7,6 @@ import { externalMachine } from '../../cluster/cluster-part.ts';
 import { entryNodesOf, explainHollowEntry } from '../../cluster/hollow-requests.ts';
 import type { ExternalActor } from '../../engine/external-actor.ts';
 import { quantileMs } from '../../protocol/latency-buckets.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type {
   FailureKind,
   TrafficInput,
@@ -118,7 +117,7 @@ export class TrafficMeter {
     const state = this.#stateOf(name);
     const { seconds } = state.measurements;
     const openAt = firstOpenSecond(state, this.#cluster.engine.now() - 1000);
-    const settled = getOrCreate(this.settled, seconds, () => ({ count: 0, sum: sumOf([]) }));
+    const settled = this.settled.getOrInsertComputed(seconds, () => ({ count: 0, sum: sumOf([]) }));
     while ((seconds[settled.count]?.at ?? openAt) < openAt) add(settled.sum, seconds[settled.count++] as TrafficSecond);
     const { sum, count } = settled;
     const open = [...seconds.slice(count), ...this.#overdueOf(name, phases, window)];

@@ -3,7 +3,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ESTree, parseSync } from 'rolldown/utils';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { readSource, root, targetOf } from '../tidy/sources.ts';
 
 /** A doc comment on one line, and whether it has the tag `@internal`. */
@@ -45,7 +44,7 @@ const parsedFiles = new Map<string, ParsedFile>();
 
 /** Parses a file once, by its path from the root. */
 export function parseFile(file: string): ParsedFile {
-  return getOrCreate(parsedFiles, file, () => parseAnew(file));
+  return parsedFiles.getOrInsertComputed(file, () => parseAnew(file));
 }
 
 function parseAnew(file: string): ParsedFile {

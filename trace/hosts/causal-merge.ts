@@ -5,7 +5,6 @@
  * measured clock may be wrong, and the order of sending and receiving cannot.
  */
 
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
 
 /** The limits on what a merge keeps in memory. */
@@ -179,7 +178,7 @@ export class CausalMerge {
   }
 
   #queueOf(host: string): HostQueue {
-    return getOrCreate(this.#hosts, host, () => ({
+    return this.#hosts.getOrInsertComputed(host, () => ({
       name: host,
       records: [],
       first: 0,

@@ -1,6 +1,5 @@
 /** Finds out what happened to the hosts of a merged trace: which ones died, stalled, lost their link, or came back. */
 
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { messageId } from '../../protocol/message.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
 import {
@@ -93,7 +92,7 @@ export class HostLog {
       const { epochMs, actors, version = '' } = record.about;
       if (!isPacedVersion(version)) this.#lateMinMs = outageMinMs;
       this.#network.handleBeginning(host, atMs);
-      const lives = getOrCreate(this.#lives, host, () => []);
+      const lives = this.#lives.getOrInsert(host, []);
       const last = lives.at(-1);
       if (last?.epochMs === epochMs && last.why === lossReasons.gone)
         this.#absences.push({ host, how: 'unreachable', fromMs: last.lastMs, toMs: atMs });
@@ -176,7 +175,8 @@ export class HostLog {
     const crossing = { hosts: [sender, host], sentMs: sent?.sentMs ?? atMs } as const;
     if (atMs - crossing.sentMs >= this.#lateMinMs) this.#late.push(crossing);
     else
-      for (const one of crossing.hosts) getOrCreate(this.#contacts, one, () => new Set()).add(Math.floor(atMs / 100));
+      for (const one of crossing.hosts)
+        this.#contacts.getOrInsertComputed(one, () => new Set()).add(Math.floor(atMs / 100));
   }
 
   #endsOf(host: string, endMs: number): HostAbsence[] {

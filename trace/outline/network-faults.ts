@@ -3,8 +3,6 @@
  * connections that it explains, from the most certain cause to the least, so that one mishap is one fault.
  */
 
-import { groupBy } from '../../protocol/multimap.ts';
-
 import { joinNames } from '../../protocol/text/lists.ts';
 import type { ConnectedNote } from '../hosts/host-notes.ts';
 import type { LostConnection, NetworkLog, NotedPeriod } from './network-log.ts';
@@ -172,7 +170,7 @@ class Diagnosis {
       const server = this.#nameServer(lost, fromMs);
       const isSpared = (host: string) => !hosts.includes(host) && this.#isWell(host, fromMs + silenceMinMs);
       if (this.#clientsOf(lost.server, fromMs).some(isSpared)) {
-        for (const group of groupBy(losses, (loss) => loss.lost.machine).values())
+        for (const group of Map.groupBy(losses, (loss) => loss.lost.machine).values())
           this.#addLostWay(group, server, this.#log.hosts.filter(isSpared));
       } else if (losses.some((loss) => loss.lost.isLocal))
         this.#addLoss(

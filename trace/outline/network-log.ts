@@ -1,6 +1,5 @@
 /** The notes of all hosts on their network, as periods. Times are ms on the common clock; an open period ends at Infinity. */
 
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { ConnectedNote, HostNote } from '../hosts/host-notes.ts';
 
 /** A period of one host. */
@@ -47,7 +46,7 @@ export class NetworkLog {
   }
 
   handleNote(host: string, note: HostNote, atMs: number): void {
-    const open = getOrCreate(this.#open, host, () => new Map());
+    const open = this.#open.getOrInsertComputed(host, () => new Map());
     const period = { host, fromMs: atMs - ('agoMs' in note ? note.agoMs : 0), toMs: Number.POSITIVE_INFINITY };
     const begin = <Period extends NotedPeriod>(key: string, list: Period[], begun: Period) => {
       if (open.has(key)) return;
@@ -60,7 +59,7 @@ export class NetworkLog {
     };
     const lost = this.connectionOf(host, Number.POSITIVE_INFINITY);
     if (note.is === 'connected') {
-      getOrCreate(this.#connections, host, () => []).push({ atMs, note });
+      this.#connections.getOrInsert(host, []).push({ atMs, note });
       end('loss');
     } else if (note.is === 'disconnected' && lost) begin('loss', this.losses, { ...period, lost, how: note.how });
     else if (note.is === 'unheard') begin(`silence ${note.host}`, this.silences, { ...period, other: note.host });

@@ -3,7 +3,6 @@
 import type { EtcdMemberState } from '../../actors/control-plane/etcd/state.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { KeyChanged, KeyValue } from '../../protocol/messages/etcd.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { FaultSpans, faultKinds } from '../fault-spans.ts';
@@ -36,7 +35,7 @@ const outlines = new WeakMap<OutlinedTrace, TraceOutline>();
 
 /** Returns the outline of a trace. That of a single run needs only the blocks with faults, and that of hosts all. */
 export function outlineOf(trace: OutlinedTrace): TraceOutline {
-  return getOrCreate(outlines, trace, () => {
+  return outlines.getOrInsertComputed(trace, () => {
     const reader = new OutlineReader();
     const range = trace.header?.source === 'run' ? { kinds: [...faultKinds, 'actor.ended' as const] } : {};
     for (const record of trace.records(range)) reader.handleRecord(record);

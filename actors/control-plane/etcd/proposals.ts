@@ -1,7 +1,6 @@
 /** The proposals of a member: requests that wait until their entry is applied, and those answered recently. */
 
 import { deepEqual } from '../../../protocol/deep-equal.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { EntryReply } from './store/store.ts';
 
@@ -85,7 +84,7 @@ function recordReply(history: RequesterHistory, { request, body }: Message, repl
 }
 
 function historyOf({ answers }: Proposals, requester: string): RequesterHistory {
-  return getOrCreate(answers, requester, () => ({ waiting: new Set(), latest: new Map(), before: new Map() }));
+  return answers.getOrInsertComputed(requester, () => ({ waiting: new Set(), latest: new Map(), before: new Map() }));
 }
 
 /**

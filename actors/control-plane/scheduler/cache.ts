@@ -1,7 +1,6 @@
 /** The scheduler's cache of nodes and their pods, including assumed ones. Each change updates it incrementally. */
 
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { appendTo } from '../../../protocol/multimap.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
 import type { PodMatch } from './affinity.ts';
@@ -106,7 +105,7 @@ export function removeNode(cache: SchedulerCache, name: string): void {
 }
 
 function nodeInfoFor(cache: SchedulerCache, name: string): NodeInfo {
-  return getOrCreate(cache.nodes, name, () => makeNodeInfo(name));
+  return cache.nodes.getOrInsertComputed(name, () => makeNodeInfo(name));
 }
 
 /** Updates the amounts of a node in the table, unless all are written anew before the next search. */

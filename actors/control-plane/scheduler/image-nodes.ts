@@ -1,6 +1,5 @@
 /** Which nodes have which images. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Node } from '../../../protocol/objects.ts';
 import type { NodeInfo } from './node-pods.ts';
 
@@ -26,7 +25,7 @@ export function updateImages(images: ImageNodes, entry: NodeInfo, node: Node | u
 }
 
 function setSize(images: ImageNodes, name: string, entry: NodeInfo, bytes: number | undefined): void {
-  const image = getOrCreate(images, name, () => ({ byNode: new Map(), byPlace: undefined }));
+  const image = images.getOrInsertComputed(name, () => ({ byNode: new Map(), byPlace: undefined }));
   if (bytes === undefined) image.byNode.delete(entry);
   else image.byNode.set(entry, bytes);
   if (image.byNode.size === 0) images.delete(name);

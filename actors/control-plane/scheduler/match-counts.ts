@@ -3,7 +3,6 @@
  * removed pod.
  */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { matchesPod, type NamespaceLabels, type PodMatch } from './affinity.ts';
 import { labelOf, type NodeInfo, type PodInfo } from './node-pods.ts';
 
@@ -86,7 +85,7 @@ export function matchCountFor(
 }
 
 function openScope({ byNamespace }: MatchCounts, name: string): NamespaceCounts {
-  return getOrCreate(byNamespace, name, () => ({ byId: new Map(), byHandle: new Map() }));
+  return byNamespace.getOrInsertComputed(name, () => ({ byId: new Map(), byHandle: new Map() }));
 }
 
 /** Returns the label of the first equality requirement. Any one is sufficient, since a pod must match them all. */

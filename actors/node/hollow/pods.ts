@@ -1,7 +1,6 @@
 /** The pods of a hollow node: each sync brings one to the present, and writes its status or deletes it. */
 
 import { versionOf } from '../../../protocol/kubernetes/storage/resource-version.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { WithNote } from '../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
 import type { HollowKill } from '../../../protocol/messages/container.ts';
@@ -32,7 +31,7 @@ export function handlePodChanges(self: HollowSelf, changes: readonly ObjectDelta
   const isNew = ({ type, object }: ObjectDelta) => Number(type === 'ADDED' && !(object as Pod).status?.startTime);
   for (const { type, object } of changes.toSorted((a, b) => isNew(a) - isNew(b))) {
     const { uid = '' } = object.metadata;
-    const played = getOrCreate(byUid, uid, () => admitPod(self, object as Pod));
+    const played = byUid.getOrInsertComputed(uid, () => admitPod(self, object as Pod));
     if (type === 'DELETED') {
       releasePod(self, played);
       byUid.delete(uid);

@@ -4,7 +4,7 @@ import {
   isEndpointReady,
   isServingWhileTerminating,
 } from '../../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
-import { getOrCreate, hasSameItems } from '../../../protocol/memoize.ts';
+import { hasSameItems } from '../../../protocol/memoize.ts';
 import type { SocketAddress } from '../../../protocol/messages/network.ts';
 import type { Endpoint, EndpointSlice, ServicePort } from '../../../protocol/objects.ts';
 
@@ -62,7 +62,7 @@ export function backendsOf(slices: readonly EndpointSlice[], port: ServicePort):
     merged.set(first, known);
   }
   const key = `${port.name ?? ''}/${port.protocol ?? 'TCP'}`;
-  return getOrCreate(known.byPort, key, () => mergeBackends(slices, key));
+  return known.byPort.getOrInsertComputed(key, () => mergeBackends(slices, key));
 }
 
 function mergeBackends(slices: readonly EndpointSlice[], portKey: string): PortBackends {

@@ -1,7 +1,7 @@
 /** The forwarding rules of a Service on a node. */
 
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
-import { getOrCreate, memoizeByPair } from '../../../protocol/memoize.ts';
+import { memoizeByPair } from '../../../protocol/memoize.ts';
 import type { ForwardingRule, LoadBalancing } from '../../../protocol/messages/network.ts';
 import type { EndpointSlice, Service, ServicePort } from '../../../protocol/objects.ts';
 import { backendsOf, clusterSockets, localSockets, type NodePlace, type PortBackends } from './backends.ts';
@@ -35,11 +35,9 @@ export function rulesOf(service: Service, slices: readonly EndpointSlice[], view
       const make = () => ruleOf(service, clusterIP, port, backends, view);
       if (backends.hasNodeHints || localTrafficOf(service.spec) !== undefined) return make();
       const sharers = backends.hasZoneHints ? `${view.balancing} ${view.zone}` : view.balancing;
-      return getOrCreate(
-        getOrCreate(sharedRules(service, backends), port, () => new Map()),
-        sharers,
-        make,
-      );
+      return sharedRules(service, backends)
+        .getOrInsertComputed(port, () => new Map())
+        .getOrInsertComputed(sharers, make);
     });
 }
 

@@ -1,7 +1,6 @@
 /** The kubelet's client of the container runtime: existing containers, their changes, and image pulls. */
 
 import { byteCount } from '../../../protocol/kubernetes/quantity.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { WithNote } from '../../../protocol/message.ts';
 import type {
   ContainerChanged,
@@ -77,7 +76,7 @@ export function handleRuntimeList(self: KubeletSelf, event: RuntimeListed): void
 function groupByPod({ sandboxes, containers }: RuntimeListed['body']): Map<string, ExistingSandbox> {
   const found = new Map<string, ExistingSandbox>();
   const entryOf = (uid: string) => {
-    return getOrCreate(found, uid, () => ({ sandboxes: [], containers: [] }));
+    return found.getOrInsertComputed(uid, () => ({ sandboxes: [], containers: [] }));
   };
   for (const sandbox of sandboxes) entryOf(sandbox.podUid).sandboxes.push(sandbox);
   for (const container of containers) entryOf(container.podUid).containers.push(container);

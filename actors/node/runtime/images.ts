@@ -1,7 +1,6 @@
 /** The images of a node and their pulls. Requests for one image share a pull, which fetches only the layers that are missing. */
 
 import { canonicalReference } from '../../../protocol/image-reference.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { WithNote } from '../../../protocol/message.ts';
 import type {
   CriRefused,
@@ -59,7 +58,7 @@ export function requestPull(self: RuntimeSelf, image: string, requester: ImagePu
   const credentials = typeof requester === 'string' ? undefined : requester.body.credentials;
   // Only those with the same credentials share a pull.
   const key = canonicalReference(image) + (credentials ?? '');
-  const pull = getOrCreate(pulls, key, () => ({
+  const pull = pulls.getOrInsertComputed(key, () => ({
     image,
     ...(credentials && { credentials }),
     phase: 'queued' as const,

@@ -4,7 +4,6 @@ import { defineActor, type Self } from '../../../protocol/actor.ts';
 import type { ContainerProgram, RegistryImage } from '../../../protocol/container-program.ts';
 import type { FlagValues } from '../../../protocol/flags.ts';
 import { canonicalReference, digestOf, parseReference } from '../../../protocol/image-reference.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type {
   ImageFetch,
   ImageFetched,
@@ -105,7 +104,7 @@ function untilNextDue(self: RegistrySelf): number {
 }
 
 function imageOf({ state }: RegistrySelf, image: string): RegistryImage {
-  return getOrCreate(state.found, image, () => findImage(state.input.images, image));
+  return state.found.getOrInsertComputed(image, () => findImage(state.input.images, image));
 }
 
 function ratesOf({ state }: RegistrySelf): DownloadRates {

@@ -6,7 +6,6 @@
  * number, and a change costs no more on a large cluster.
  */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import {
   type DeadlineHeap,
   deadlineOf,
@@ -120,7 +119,11 @@ function moveDownloads(downloads: Downloads, keys: ReadonlySet<string>, from: nu
 }
 
 function addToGroup({ groups }: Downloads, size: number, key: string, bytes: number): void {
-  const group = getOrCreate(groups, size, () => ({ servedBytes: 0, bytesPerSecond: 0, ends: makeDeadlineHeap() }));
+  const group = groups.getOrInsertComputed(size, () => ({
+    servedBytes: 0,
+    bytesPerSecond: 0,
+    ends: makeDeadlineHeap(),
+  }));
   setDeadline(group.ends, key, group.servedBytes + bytes);
 }
 

@@ -6,7 +6,6 @@
 
 import type { CallTarget } from '../../../protocol/client-events.ts';
 import { keysOf } from '../../../protocol/client-history.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { callsOf } from './calls.ts';
 import type { Client, ClientsState, Inspection, Inspections, Worklist } from './state.ts';
 
@@ -133,7 +132,7 @@ function addKey({ lists }: Inspections, name: string, server: string | undefined
     hasServed: false,
     triesOthers: false,
   });
-  getOrCreate(lists, listName(name, server), create).keys.add(key);
+  lists.getOrInsertComputed(listName(name, server), create).keys.add(key);
 }
 
 function listName(name: string, server: string | undefined): string {

@@ -1,11 +1,10 @@
 /** Tells the clients which reads of a register are stale, so that they do not overwrite a write that may be lost. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { ClientsState, ClientTask, KnownValues, OpenCall } from './state.ts';
 
 function knownValuesOf({ kind, settings, registers }: ClientsState, key: string): KnownValues | undefined {
   if (kind !== 'register' || settings.staleForMs === 0) return undefined;
-  return getOrCreate(registers, key, () => ({ current: new Set([0]), replaced: new Set() }));
+  return registers.getOrInsertComputed(key, () => ({ current: new Set([0]), replaced: new Set() }));
 }
 
 /** Returns the values that a call replaces if it begins now. */

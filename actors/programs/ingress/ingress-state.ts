@@ -1,6 +1,5 @@
 /** What an ingress controller knows: the objects that it watches, and the routes that it has made of them. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { ObjectDelta } from '../../../protocol/messages/informer.ts';
 import type { SocketAddress } from '../../../protocol/messages/network.ts';
 import type { EndpointSlice, KubernetesObject, Service } from '../../../protocol/objects.ts';
@@ -158,7 +157,7 @@ export function makeIngressState({ page, ...known }: KnownController, configMap?
 
 /** Returns the store of a resource. */
 export function storeOf({ objects }: IngressState, resource: string): Store {
-  return getOrCreate(objects, resource, () => makeStore());
+  return objects.getOrInsertComputed(resource, () => makeStore());
 }
 
 /** Returns the data of the proxy's ConfigMap. */

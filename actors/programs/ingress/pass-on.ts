@@ -1,6 +1,5 @@
 /** The requests to a proxy: it passes them on to the pods behind their routes, or answers them itself. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { SocketAddress } from '../../../protocol/messages/network.ts';
 import { fnv1a } from '../../../protocol/texts.ts';
 import { noteRequest, requestKey } from '../../../protocol/trace/request-notes.ts';
@@ -81,7 +80,7 @@ function pickEndpoint(
   const ingress = process.state;
   if (ingress.known.istio !== undefined) return backend.address ?? pickHost(process, backend, avoided && tried);
   const key = `${backend.namespace}/${backend.service}:${backend.port}`;
-  const endpoints = getOrCreate(ingress.rings, key, () => shuffled(endpointsOf(ingress, backend)));
+  const endpoints = ingress.rings.getOrInsertComputed(key, () => shuffled(endpointsOf(ingress, backend)));
   if (endpoints.length === 0) return undefined;
   const failed = avoided === undefined ? -1 : endpoints.findIndex(({ ip }) => ip === avoided.ip);
   if (failed >= 0) return endpoints[(failed + 1) % endpoints.length];

@@ -1,7 +1,6 @@
 /** The routes of a proxy: which backend gets a request, by its host and path. */
 
 import type { SocketAddress } from '../../../protocol/messages/network.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { RoutePolicy } from './route-policy.ts';
 
 /** A port of a Service, to which a share of the requests goes. */
@@ -59,7 +58,7 @@ export type RouteTable = Pick<ReadonlyMap<string, readonly ProxyRoute[]>, 'get'>
 
 /** Sorts routes: an exact path first, then the longest one, then by method and headers, and of equals the first. */
 export function makeRouteTable(routes: readonly ProxyRoute[]): RouteTable {
-  const table = groupBy(routes, ({ host }) => host.toLowerCase());
+  const table = Map.groupBy(routes, ({ host }) => host.toLowerCase());
   const order = { exact: 0, prefix: 1, rest: 2 };
   const byDetail = (a: ProxyRoute, b: ProxyRoute) =>
     Number(b.method !== undefined) - Number(a.method !== undefined) ||

@@ -1,6 +1,5 @@
 /** Runs the statements of an `awk` program, and counts their work and memory. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { type AwkExpression, type AwkRule, type AwkStatement, unescapeAwk } from './awk-parser.ts';
 import { type CommandRun, checkMemory, spend } from './command-run.ts';
 import { formatText } from './printf.ts';
@@ -79,7 +78,7 @@ export class AwkMachine {
   }
 
   #pattern(source: string): LinePattern {
-    return getOrCreate(this.#patterns, source, () => compilePattern(this.#run, source, 'E'));
+    return this.#patterns.getOrInsertComputed(source, () => compilePattern(this.#run, source, 'E'));
   }
 
   /** Sets a variable or an element, or removes it. */
@@ -177,7 +176,7 @@ export class AwkMachine {
   }
 
   #array(name: string): Map<string, Value> {
-    return getOrCreate(this.#memory.arrays, name, () => new Map<string, Value>());
+    return this.#memory.arrays.getOrInsertComputed(name, () => new Map<string, Value>());
   }
 
   #isTrue(expression: AwkExpression): boolean {

@@ -7,7 +7,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { seedOf, splitRandom } from '../../../engine/hash/random.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { ApiClient } from '../api-client.ts';
 import { Audit } from '../audit.ts';
 import { describeDisks } from '../disk.ts';
@@ -119,7 +118,7 @@ async function askWhy(cluster: ServedCluster, mishaps: readonly Mishap[], folder
     const text = await cluster.run(['trace', 'why', '--all', join(folder, `${i + 1}.troupe`)]);
     answers.push({ number: i + 1, text, verdict: judgeWhy(text, mishap, everyone) });
   }
-  for (const [verdict, all] of groupBy(answers, (one) => one.verdict))
+  for (const [verdict, all] of Map.groupBy(answers, (one) => one.verdict))
     console.log(`why, ${verdict}: ${all.length} (${all.map(({ number }) => number).join(', ')})`);
   return answers.filter(({ verdict }) => verdict === 'wrong').map(({ number, text }) => `why in ${number}:\n${text}`);
 }

@@ -1,7 +1,7 @@
 /** Follows pointers from the files and folders that have some, down to what each cluster deploys. */
 
 import { dirname } from 'node:path';
-import { appendTo, groupBy } from '../../../protocol/multimap.ts';
+import { appendTo } from '../../../protocol/multimap.ts';
 import { environmentOf } from '../../sources/environments.ts';
 import { renderItYourself } from '../../sources/pipeline-gaps.ts';
 import type { RepositoryIndex, SeenFile } from '../repository-index.ts';
@@ -15,7 +15,7 @@ const limits = { depth: 8, lists: 5000 } as const;
 
 /** Returns a list for each plain file with pointers, together with the objects beside it that run nothing. */
 export function plainLists(files: readonly SeenFile[], index: RepositoryIndex): Target[] {
-  const groups = groupBy(files, ({ path }) => `${dirname(path)}\0${environmentOf(index.ownPart(path))}`);
+  const groups = Map.groupBy(files, ({ path }) => `${dirname(path)}\0${environmentOf(index.ownPart(path))}`);
   return [...groups.values()].flatMap((all) => {
     const beside = all.filter(({ workloads, hasPointers }) => workloads.length === 0 && !hasPointers);
     return all

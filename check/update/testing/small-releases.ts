@@ -1,6 +1,5 @@
 /** Small releases, written as edits of one Deployment web with its Service. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { learnApplication } from '../../../story/application/learn/learn-application.ts';
 import { ScenarioPlayer } from '../../scenarios/scenario-player.ts';
@@ -53,7 +52,7 @@ const chartsByEdits = new Map<string, ReleaseInput>();
 
 /** Returns the input of a check whose runs all pass. */
 export function inputOf(edits: Edits = {}, deployer = helm): CheckInput {
-  const chart = getOrCreate(chartsByEdits, JSON.stringify(edits), () => readChart(edits));
+  const chart = chartsByEdits.getOrInsertComputed(JSON.stringify(edits), () => readChart(edits));
   return { ...chart, deployer, cluster: { nodes: 1, zones: 1 }, triesFixes: false, play: playerOf().play };
 }
 

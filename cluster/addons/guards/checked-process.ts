@@ -17,7 +17,6 @@ import type {
 import { AddonError } from '../../../protocol/addon-error.ts';
 import { encodeBytes } from '../../../protocol/byte-text.ts';
 import { anonymous, unauthenticated } from '../../../protocol/kubernetes/authorization/users.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { assertPlain } from './plain-values.ts';
 import { parseCertificates } from './server-certificate.ts';
 import { runOwnCode } from './user-code.ts';
@@ -69,7 +68,7 @@ const viewers = new WeakMap<ProcessAccount, (process: Unchecked) => Process>();
 
 /** Returns the process for one call of a handler. After `exit` its methods do nothing. */
 export function checkedProcess(process: Unchecked, program: Program): Process {
-  return getOrCreate(viewers, process.state, () => makeViewer(process, program))(process);
+  return viewers.getOrInsertComputed(process.state, () => makeViewer(process, program))(process);
 }
 
 /** Makes the methods once for a process. The function that it returns points them at the process of the present step. */

@@ -2,7 +2,6 @@
 
 import type { Chart, GuardedDefinition } from '../../../engine/statechart/chart.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { withSteps } from './guarded-chart.ts';
 import { type AddonFiles, runOwnCode, runUserCode } from './user-code.ts';
 
@@ -13,7 +12,7 @@ const viewed = new WeakMap<object, object>();
 
 /** Returns an object whose methods run as Troupe's own code. */
 function viewOf<Target extends object>(target: Target): Target {
-  return getOrCreate(views, target, () => {
+  return views.getOrInsertComputed(target, () => {
     const view = new Proxy(target, {
       get(_target, key) {
         const value: unknown = Reflect.get(target, key);

@@ -16,7 +16,6 @@ import { gunzipSync } from 'node:zlib';
 import { readTar } from '../../../actors/programs/shell/tar-format.ts';
 import { syncFile } from '../../../engine/disk/durable-files.ts';
 import { cacheFolder } from '../../../engine/disk/folders.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { disk } from '../../files/disk.ts';
 import { chartFile, isPinned, kustomizeFiles, readChart, withoutPassword } from '../project.ts';
 import type { FetchedChart, RemoteChart, RenderOptions } from './render-options.ts';
@@ -46,7 +45,7 @@ export function fetchChart(remote: RemoteChart, { isOffline }: RenderOptions): F
     const folder = existsSync(entry) && join(cacheFolder('charts'), readFileSync(entry, 'utf8'));
     return folder && existsSync(join(folder, chartFile)) ? folder : undefined;
   };
-  return getOrCreate(isOffline ? new Map<string, FetchedChart>() : fetched, entry, () => {
+  return (isOffline ? new Map<string, FetchedChart>() : fetched).getOrInsertComputed(entry, () => {
     try {
       if (!isOffline && !(isPinned(version) && cachedFolder()))
         writeFileSync(entry, unpack(pull({ ...remote, repository })));

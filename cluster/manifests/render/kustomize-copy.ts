@@ -6,7 +6,6 @@ import type { TarFile } from '../../../actors/programs/shell/tar-format.ts';
 import { withFields } from '../../../protocol/copy-object.ts';
 import { isJsonObject, type JsonObject } from '../../../protocol/json-object.ts';
 import { fieldsOf, listOf, objectsOf, textOf, textsOf } from '../../../protocol/kubernetes/tables/fields.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import { FileError } from '../../../protocol/text/file-error.ts';
 import type { Files } from '../../files/files.ts';
 import { kustomizeFiles, withoutPassword } from '../project.ts';
@@ -73,7 +72,7 @@ function withOverrides(fields: JsonObject, overrides: KustomizeOverrides): JsonO
   const joined = Object.entries(overrides).map(([field, value]) => {
     if (!Array.isArray(value)) return [field, value];
     const items = [...listOf(fields[field]), ...value];
-    const byName = groupBy(items, (item) => fieldsOf(item).name ?? item);
+    const byName = Map.groupBy(items, (item) => fieldsOf(item).name ?? item);
     return [field, [...byName.values()].map((same) => (isJsonObject(same[0]) ? Object.assign({}, ...same) : same[0]))];
   });
   return { ...fields, ...Object.fromEntries(joined) };

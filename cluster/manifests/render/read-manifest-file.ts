@@ -1,6 +1,5 @@
 /** Reads a manifest file, or renders the folder of a project, and says what is wrong if that fails. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { FileError } from '../../../protocol/text/file-error.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { disk } from '../../files/disk.ts';
@@ -14,7 +13,7 @@ import { runHelm, runKustomize } from './tools.ts';
 /** Returns the text of a manifest file; of a project's folder, what its tool makes of it. @throws FileError */
 export function readManifestFile(path: string, files = disk, options: RenderOptions = {}): string {
   if (files.kindOf(path) !== 'folder') return readTextFile(path, files);
-  return getOrCreate(files.rendered ?? new Map<string, string>(), path, () => render(path, files, options));
+  return (files.rendered ?? new Map<string, string>()).getOrInsertComputed(path, () => render(path, files, options));
 }
 
 /** Returns an error of `readManifestFile` as a problem. It can be about a file that the folder at `path` refers to. */

@@ -1,7 +1,6 @@
 /** Writes a chart, or a table of stages, as a state diagram of Mermaid. */
 
 import type { ActorDefinition, StageOutline } from '../../../protocol/actor.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { outlineOf, pathOf } from '../chart-outline.ts';
 import { compileChart } from '../compile.ts';
 import { isDescendant, type StateNode } from '../compiled-table.ts';
@@ -24,8 +23,8 @@ export function stateDiagramOf(definition: ActorDefinition): string {
       const ends = `${isInward ? idOf(source, 'any') : idOf(source)} --> ${idOf(target)}`;
       const parent = isInward ? source : source.parent;
       const owner = parent === target.parent && parent?.type === 'compound' ? parent : undefined;
-      const labels = getOrCreate(arrows, owner, () => new Map<string, Set<string>>());
-      getOrCreate(labels, ends, () => new Set()).add(guard === undefined ? event : `${event} [${guard}]`);
+      const labels = arrows.getOrInsertComputed(owner, () => new Map<string, Set<string>>());
+      labels.getOrInsertComputed(ends, () => new Set()).add(guard === undefined ? event : `${event} [${guard}]`);
     }
   }
 
@@ -85,7 +84,7 @@ function makeIds(): (node: StateNode, part?: string) => string {
   const ids = new Map<string, string>();
   const used = new Set<string>();
   return (node, part = '') =>
-    getOrCreate(ids, `${node.index} ${part}`, () => {
+    ids.getOrInsertComputed(`${node.index} ${part}`, () => {
       const name = (part || node.key).replace(/\W/g, '_');
       let id = reserved.test(name) || !/^[A-Za-z]/.test(name) ? `s_${name}_` : name;
       while (used.has(id)) id += `_${node.index}`;

@@ -2,7 +2,6 @@
 
 import { type AnyActorLogic, type AnyStateMachine, type AnyStateNode, createMachine } from 'xstate';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { actionsIn, allStates } from '../machine-parts.ts';
 
 /** The definitions of all descendants of one actor, by their logic. */
@@ -50,8 +49,8 @@ const known = new WeakMap<AnyStateMachine, Map<string, ChildKinds>>();
 /** Returns the kinds of an actor's descendants: its own kind, a dot, and the name of each. */
 export function childKindsOf(definition: ActorDefinition): ChildKinds {
   if ('kinds' in definition) return (definition as ChildDefinition).kinds;
-  const byKind = getOrCreate(known, definition.machine, () => new Map<string, ChildKinds>());
-  return getOrCreate(byKind, definition.kind, () => findKinds(definition));
+  const byKind = known.getOrInsertComputed(definition.machine, () => new Map<string, ChildKinds>());
+  return byKind.getOrInsertComputed(definition.kind, () => findKinds(definition));
 }
 
 function findKinds({ kind, machine }: ActorDefinition): ChildKinds {

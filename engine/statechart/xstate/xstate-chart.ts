@@ -2,7 +2,6 @@
 
 import type { AnyEventObject, AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Chart, ChartFactory, ChartInstance, StateValue, TransitionCount } from '../chart.ts';
 import { assertSupported } from '../supported-features.ts';
 import { type AddressRef, isRecord, revive, toPlain, usingRefs } from './actor-refs.ts';
@@ -38,7 +37,7 @@ export const xstateChart: ChartFactory = (definition) => {
     assertSupported(definition);
     return prepareLogic(definition, () => running);
   };
-  return new XStateChart(definition, getOrCreate(logics, definition, prepare));
+  return new XStateChart(definition, logics.getOrInsertComputed(definition, prepare));
 };
 
 class XStateChart implements Chart {
@@ -133,7 +132,7 @@ class XStateChart implements Chart {
 
   #count(from: string, taken: readonly unknown[]): void {
     const transitions = taken.flatMap((transition) => this.#prepared.numbers.get(transition) ?? []);
-    getOrCreate(this.#counts, `${from} ${transitions}`, () => ({ from, transitions, count: 0 })).count += 1;
+    this.#counts.getOrInsertComputed(`${from} ${transitions}`, () => ({ from, transitions, count: 0 })).count += 1;
   }
 }
 

@@ -6,11 +6,9 @@
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { describeState } from '../../../engine/statechart/state-name.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { VolumeWrite } from '../../../protocol/messages/container.ts';
 import type { Packet } from '../../../protocol/messages/network.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { StatechartStep } from '../../../protocol/program-statecharts.ts';
 import type { AddonComponent } from '../../../runtimes/modules/addon-module.ts';
 import type { RunObserver } from '../../../story/play/run-observer.ts';
@@ -139,7 +137,7 @@ export class ActivityObserver implements RunObserver {
   }
 
   get activity(): Activity {
-    for (const replicas of groupBy(this.#processes, ({ workload }) => workload).values()) {
+    for (const replicas of Map.groupBy(this.#processes, ({ workload }) => workload).values()) {
       const leader = this.leaders.leaderOf(replicas.map(({ target }) => String(target.pod)));
       for (const one of replicas) if (leader !== undefined && one.target.pod === leader) one.isLeader = true;
     }
@@ -169,7 +167,7 @@ export class ActivityObserver implements RunObserver {
     const { last } = this.#observed.get(address) ?? {};
     const interrupted = last?.startsWith('write ') ? last : undefined;
     const start = isNew ? { last: 'start' } : { last: undefined, firstCallMs: 0 };
-    const phrases = getOrCreate(this.#phrasesOfWorkload, process.workload, newPhrases);
+    const phrases = this.#phrasesOfWorkload.getOrInsertComputed(process.workload, newPhrases);
     this.#observed.set(address, { process, isRestarted, ...start, interrupted, state: undefined, logged, phrases });
   }
 

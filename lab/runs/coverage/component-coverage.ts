@@ -3,7 +3,6 @@
 import { actorDefinitions } from '../../../cluster/components.ts';
 import { type ChartOutline, type OutlinedTransition, outlineOf } from '../../../engine/statechart/chart-outline.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Coverage } from './coverage.ts';
 
 /** The coverage of one component's chart. */
@@ -26,7 +25,7 @@ export interface CoverageCount<What> {
 const outlinesByDefinition = new Map<ActorDefinition, ChartOutline>();
 
 function cachedOutline(definition: ActorDefinition): ChartOutline {
-  return getOrCreate(outlinesByDefinition, definition, () => outlineOf(definition));
+  return outlinesByDefinition.getOrInsertComputed(definition, () => outlineOf(definition));
 }
 
 /** Returns the coverage of each component in the order of their definitions, even if it never ran. */

@@ -2,7 +2,6 @@
 
 import { fileCallOf } from '../../../protocol/files/changes.ts';
 import { pageBytes } from '../../../protocol/files/pages.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { VolumeWrite } from '../../../protocol/messages/container.ts';
 import { withoutValues } from './abstractions.ts';
 import type { UserProcess } from './user-process.ts';
@@ -89,7 +88,7 @@ export class FileCalls {
         const file = verb === 'write' ? patternOf(path) : undefined;
         return { process, what, file, phase, ...place, times: 0 };
       };
-      const call = getOrCreate(this.#kinds, `${process.workload} ${phase} ${what}`, make);
+      const call = this.#kinds.getOrInsertComputed(`${process.workload} ${phase} ${what}`, make);
       if (keptOccurrences.includes(++call.times)) {
         Object.assign(call, place, { process });
         this.#callsBefore.set(call, lastCall);

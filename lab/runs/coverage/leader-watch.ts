@@ -3,8 +3,6 @@
  * them. That is a guess, which only aims faults.
  */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
-
 /** The messages between two pods since they were last silent. */
 interface Conversation {
   opener: string;
@@ -37,14 +35,14 @@ export class LeaderWatch {
   /** Adds a message that has arrived. */
   add(from: string, to: string, atMs: number): void {
     const opening = { opener: from, lastSender: from, lastMs: atMs, roundTrips: 0 };
-    const talk = getOrCreate(this.#conversations, from < to ? `${from} ${to}` : `${to} ${from}`, () => opening);
+    const talk = this.#conversations.getOrInsertComputed(from < to ? `${from} ${to}` : `${to} ${from}`, () => opening);
     if (atMs > talk.lastMs + silenceMs) Object.assign(talk, opening);
     const isReply = to === talk.opener && to === talk.lastSender;
     talk.lastSender = from;
     talk.lastMs = atMs;
     if (!isReply) return;
     const none = { opener: to, other: from, weight: 0, atMs, inRow: 0 };
-    const trips = getOrCreate(this.#roundTrips, `${to} ${from}`, () => none);
+    const trips = this.#roundTrips.getOrInsertComputed(`${to} ${from}`, () => none);
     trips.weight = weightAt(trips, atMs) + 1;
     trips.atMs = atMs;
     trips.inRow = ++talk.roundTrips;

@@ -1,7 +1,5 @@
 /** Texts that are put together word by word, at each step of a run. The same words give the same object, and no new string. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
-
 export class Phrase {
   readonly text: string;
   /** How often it has occurred. Its user counts that. */
@@ -19,7 +17,7 @@ export class Phrase {
     if (word === this.#lastWord) return this.#last;
     this.#longer ??= new Map();
     this.#lastWord = word;
-    this.#last = getOrCreate(this.#longer, word, () => new Phrase(this.text + word));
+    this.#last = this.#longer.getOrInsertComputed(word, () => new Phrase(this.text + word));
     return this.#last;
   }
 }

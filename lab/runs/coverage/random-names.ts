@@ -1,7 +1,5 @@
 /** Finds the random names in texts: many different words of one length, after the same beginning. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
-
 /** Replaces random names by `#`, once it has seen enough of them. */
 export class RandomNameFilter {
   readonly #wordsMax: number;
@@ -21,12 +19,12 @@ export class RandomNameFilter {
     const reduced = text
       .split(/(\w+)/)
       .reduce((start, part, i) => start + (i % 2 === 1 && this.#isName(`${owner} ${start}`, part) ? '#' : part));
-    getOrCreate(this.#reduced, owner, () => new Map()).set(text, reduced);
+    this.#reduced.getOrInsertComputed(owner, () => new Map()).set(text, reduced);
     return reduced;
   }
 
   #isName(start: string, word: string): boolean {
-    const words = getOrCreate(this.#words, `${word.length} ${start}`, () => new Set<string>());
+    const words = this.#words.getOrInsertComputed(`${word.length} ${start}`, () => new Set<string>());
     if (words.size <= this.#wordsMax && words.add(word).size > this.#wordsMax) this.#reduced.clear();
     return words.size > this.#wordsMax;
   }

@@ -1,6 +1,5 @@
 /** Plans the runs with the classic faults, from what the first run without faults has shown. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { SearchedFault } from '../../../story/format/story.ts';
 import type { Activity, Moment } from '../coverage/activity.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
@@ -45,7 +44,7 @@ export function planClassics(
   const running = started.filter(isTarget);
   const busy = new Map<string, Pick<Moment, 'atMs' | 'process'>>();
   for (const process of running)
-    getOrCreate(busy, process.workload, () => {
+    busy.getOrInsertComputed(process.workload, () => {
       const own = moments.filter((one) => one.process.workload === process.workload);
       return chooseBusyMoment(random, own, startedMs) ?? { atMs: startedMs + 5000, process };
     });

@@ -1,6 +1,5 @@
 /** The files of the user's code, which take turns to be damaged. Those that are written most come first: they hold the data. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { FileCall } from '../coverage/file-calls.ts';
 
 /** One way to damage a file. */
@@ -22,7 +21,7 @@ export class DamageSweep {
       const { workload } = process;
       for (const fault of ['flip', 'truncate'] as const) {
         const make = () => ({ workload, file, fault, writes: 0, tries: 0 });
-        const damage = getOrCreate(this.#damages, `${workload} ${fault} ${file}`, make);
+        const damage = this.#damages.getOrInsertComputed(`${workload} ${fault} ${file}`, make);
         damage.writes = Math.max(damage.writes, times);
       }
     }

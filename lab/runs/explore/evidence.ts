@@ -1,7 +1,6 @@
 /** What a finding in a workload shows: its faults in words, and what the servers logged around them. */
 
 import { stringify } from 'yaml';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { plural } from '../../../protocol/text/counts.ts';
 import type { StoryAction } from '../../../story/format/step.ts';
 import type { LinkSelector, Target } from '../../../story/format/target.ts';
@@ -22,7 +21,7 @@ export function describeFaults(
     const { atMs, act } = action;
     const [what, whom] = describeAction(act, (target) => nameTarget(target, atMs, histories));
     const length = act.for === undefined ? '' : ` for ${act.for}`;
-    const group = getOrCreate(groups, `${atMs} ${what}${length}`, () => ({ atMs, what, whom: [], length }));
+    const group = groups.getOrInsertComputed(`${atMs} ${what}${length}`, () => ({ atMs, what, whom: [], length }));
     group.whom.push(whom + describePlace(action, schedule, histories, injected));
   }
   return [...groups.values()].map(({ atMs, what, whom, length }) => ({

@@ -12,7 +12,6 @@ import { writeOutput } from '../../../cluster/files/output-file.ts';
 import { parseSmallYaml } from '../../../cluster/manifests/yaml-parser.ts';
 import { makeFolder } from '../../../engine/disk/durable-files.ts';
 import { outputKinds, privateMode } from '../../../engine/disk/output-kinds.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { withMovedReferences } from '../../../story/code/reference.ts';
@@ -55,7 +54,7 @@ export class ExplorationFolder {
 
   /** Writes the story of a finding, in place of a longer one. Returns its path. */
   report(world: BaseStory, { number, candidate, reason }: DistinctFailure): string {
-    const path = getOrCreate(this.#findingPaths, number, () => this.#pathOfFinding(reason.group, candidate));
+    const path = this.#findingPaths.getOrInsertComputed(number, () => this.#pathOfFinding(reason.group, candidate));
     return this.#write(world, path, candidate, reason.what);
   }
 

@@ -3,7 +3,6 @@
  * A moment is kept only if it has a behaviour that no other has after as few faults.
  */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Activity, Moment, MomentKind } from '../coverage/activity.ts';
 import { RandomNameFilter } from '../coverage/random-names.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
@@ -193,7 +192,7 @@ export class MomentCorpus {
     const [event = '', ...before] = text.split('\n').map((line) => this.#names.reduce(workload, line));
     const name = `${workload}\n${event}`;
     if (before.length === 0) return name;
-    const known = getOrCreate(this.#predecessors, name, () => new Set<string>());
+    const known = this.#predecessors.getOrInsertComputed(name, () => new Set<string>());
     // The order of writes is the program's own.
     if (known.size < predecessorsMax || (event.startsWith('write ') && before.some((one) => one.startsWith('write '))))
       known.add(String(before));
@@ -202,7 +201,7 @@ export class MomentCorpus {
 
   #behaviourOf(text: string, moment: Moment): Behaviour {
     const { workload } = moment.process;
-    return getOrCreate(this.#behaviours, this.#nameOf(text, moment), () => ({
+    return this.#behaviours.getOrInsertComputed(this.#nameOf(text, moment), () => ({
       workload,
       runs: 0,
       depth: depthMax + 1,

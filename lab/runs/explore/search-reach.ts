@@ -1,6 +1,5 @@
 /** What a search has done to the user's workloads, and what it could check. Its result names the rest. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { SearchedFault, Story } from '../../../story/format/story.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import type { Aim } from './aim.ts';
@@ -68,7 +67,7 @@ export class SearchReach {
     }
     for (const process of processes) {
       const { workload, node, counts } = process;
-      const known = getOrCreate(this.workloads, workload, () => {
+      const known = this.workloads.getOrInsertComputed(workload, () => {
         const counts = { answer: 0, call: 0, api: 0, write: 0 };
         return { workload, reach: this.#aim.reachOf(process), counts, faults: 0, canLosePower: false };
       });

@@ -1,6 +1,5 @@
 /** The test of delta debugging: finds the first of several smaller stories that still fails for the same reason. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import type { Story } from '../../../story/format/story.ts';
 import { parseStory } from '../../../story/parse-story.ts';
@@ -170,7 +169,7 @@ export class Oracle {
 
   #play(story: PreparedStory): Promise<Trial> {
     const key = keyOf(story);
-    return getOrCreate(this.#trialsByKey, key, () => this.#options.play(story));
+    return this.#trialsByKey.getOrInsertComputed(key, () => this.#options.play(story));
   }
 
   /**

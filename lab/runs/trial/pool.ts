@@ -1,6 +1,5 @@
 /** Plays trials in parallel, in worker processes: any jobs, the seeds of one story, or several stories with the same seeds. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Trial } from './run-trial.ts';
 import { beginningName, keptBeginnings, type TrialJob, withBeginnings } from './trial-job.ts';
 import { WorkerProcess } from './worker-process.ts';
@@ -205,8 +204,7 @@ function* batches(
   for (const seed of seeds) {
     const byBeginning = new Map<string | number, Task[]>();
     for (const [story, job] of jobs.entries())
-      if (!isKnown(story, seed))
-        getOrCreate(byBeginning, job.beginning?.key ?? story, () => []).push({ story, job, seed });
+      if (!isKnown(story, seed)) byBeginning.getOrInsert(job.beginning?.key ?? story, []).push({ story, job, seed });
     yield* byBeginning.values();
   }
 }

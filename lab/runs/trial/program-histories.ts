@@ -8,7 +8,6 @@ import type { ProgramPanic } from '../../../protocol/evidence.ts';
 import { isSync } from '../../../protocol/files/changes.ts';
 import { type FileLoss, survivePowerCut, writesLost } from '../../../protocol/files/power-cut.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { ContainerInput, VolumeWrite } from '../../../protocol/messages/container.ts';
 import { isFolder } from '../../../protocol/messages/volume-files.ts';
 import { changesOf } from '../../../protocol/messages/volume-log.ts';
@@ -117,7 +116,7 @@ export class HistoryObserver implements RunObserver {
     const node = nodeOf(address);
     const start = () => ({ pod, node, fromMs, isUnready: false, lines: [], lastCalls: [], panics: [], losses: [] });
     this.#containers.set(address, {
-      history: getOrCreate(this.#histories, `${input.namespace} ${pod} ${node}`, start),
+      history: this.#histories.getOrInsertComputed(`${input.namespace} ${pod} ${node}`, start),
       input,
       logged: 0,
     });

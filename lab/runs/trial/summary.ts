@@ -1,6 +1,5 @@
 /** Summarizes many trials. */
 
-import { groupBy } from '../../../protocol/multimap.ts';
 import { type AssumptionSummary, commonAssumptions } from '../../../story/assumptions/assumption.ts';
 import type { IncompleteRun, InjectedFault, RunWarning } from '../../../story/outcome.ts';
 import { describeCauses, sumCauses } from '../../../story/play/causes/cause-counts.ts';
@@ -114,7 +113,7 @@ export function summarize(trials: readonly Trial[]): Summary {
 
 function sometimesOf(trials: readonly Trial[]): SometimesCount[] {
   const all = trials.flatMap(({ sometimes = [] }) => sometimes);
-  return [...groupBy(all, ({ what }) => what).values()].map((group) => ({
+  return [...Map.groupBy(all, ({ what }) => what).values()].map((group) => ({
     what: group[0]?.what ?? '',
     trials: group.filter(({ wasSo }) => wasSo).length,
   }));
@@ -139,12 +138,12 @@ function failuresOf(trials: readonly Trial[]): FailureGroup[] {
 }
 
 function largestFirst(trials: readonly Trial[], keyOf: (trial: Trial) => string): (readonly Trial[])[] {
-  return [...groupBy(trials, keyOf).values()].sort((a, b) => b.length - a.length);
+  return [...Map.groupBy(trials, keyOf).values()].sort((a, b) => b.length - a.length);
 }
 
 function faultsOf(trials: readonly Trial[]): FaultGroup[] {
   const all = trials.flatMap(({ seed, faults }) => faults.map((fault) => ({ seed, ...fault })));
-  return [...groupBy(all, ({ what, unit }) => `${unit} ${withoutNames(what)}`).values()].map((group) => {
+  return [...Map.groupBy(all, ({ what, unit }) => `${unit} ${withoutNames(what)}`).values()].map((group) => {
     const [{ what, unit } = { what: '', unit: 'messages' as const }] = group;
     const isSame = group.every((other) => other.what === what);
     return {
@@ -161,12 +160,12 @@ function faultsOf(trials: readonly Trial[]): FaultGroup[] {
 /** Returns the distribution of each measure, in the order in which the trials name them. */
 function measuresOf(trials: readonly Trial[]): Distribution[] {
   const all = trials.flatMap((trial) => measurementsOf(trial).map((one) => ({ ...one, seed: trial.seed })));
-  return [...groupBy(all, ({ name }) => name).values()].flatMap((group) => distribution(group) ?? []);
+  return [...Map.groupBy(all, ({ name }) => name).values()].flatMap((group) => distribution(group) ?? []);
 }
 
 function waitsOf(trials: readonly Trial[]): string[] {
   const all = trials.flatMap(({ measures }) => measures.traffic);
-  return [...groupBy(all, ({ name }) => name).values()].flatMap((group) => {
+  return [...Map.groupBy(all, ({ name }) => name).values()].flatMap((group) => {
     const failed = group.reduce((sum, { requests, success }) => sum + requests * (1 - success), 0);
     const { waits, errors } = sumCauses(group);
     return describeCauses(group[0]?.name ?? '', failed, { waits: mergeNames(waits), errors: mergeNames(errors) });
@@ -175,7 +174,7 @@ function waitsOf(trials: readonly Trial[]): string[] {
 
 /** Adds up causes that differ only in numbered names: each seed loses another node. */
 function mergeNames(counts: Readonly<Record<string, number>> = {}): Record<string, number> {
-  const groups = [...groupBy(Object.entries(counts), ([text]) => withoutNames(text)).values()];
+  const groups = [...Map.groupBy(Object.entries(counts), ([text]) => withoutNames(text)).values()];
   return Object.fromEntries(
     groups.map((group) => {
       const text = group[0]?.[0] ?? '';

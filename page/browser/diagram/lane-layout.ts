@@ -1,6 +1,5 @@
 /** Orders the lanes by host, machine and pod, and folds groups of them into one column. */
 
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { ActorLane } from '../../snapshot/diagram-requests.ts';
 
 const levels = ['host', 'machine', 'pod'] as const;
@@ -42,7 +41,7 @@ export function layOutLanes(all: readonly ActorLane[], choices: ReadonlyMap<stri
       for (const lane of lanes) columns.push({ lanes: [lane] });
       return;
     }
-    for (const [name, members] of groupBy(lanes, (lane) => lane[level])) {
+    for (const [name, members] of Map.groupBy(lanes, (lane) => lane[level])) {
       const key = `${parent}/${name}`;
       const first = columns.length;
       const isFolded = name !== '' && (choices.get(key) ?? (level === 'machine' && all.length > unfoldedLanesMax));

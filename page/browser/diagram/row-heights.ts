@@ -1,6 +1,5 @@
 /** Where the rows stand. Each is as high as its sentence needs, which must be known without drawing it. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { ActorLane, DiagramRow, WaitRow } from '../../snapshot/diagram-requests.ts';
 import { predicateOf, sentenceOf, subjectOfLane } from './diagram-words.ts';
 
@@ -15,7 +14,7 @@ export function topsOfRows(rows: readonly DiagramRow[], lanes: readonly ActorLan
     canvas.font = `${weight} ${fontSize} ${fontFamily}`;
     const known = new Map<string, number>();
     return (text: string) =>
-      text.split(/\s+/).map((word) => getOrCreate(known, word, () => canvas.measureText(`${word} `).width));
+      text.split(/\s+/).map((word) => known.getOrInsertComputed(word, () => canvas.measureText(`${word} `).width));
   };
   const plain = measurer(400);
   const bold = measurer(600);

@@ -1,6 +1,5 @@
 /** The calls of a run as links between Services, and what each carries at a moment. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { RequestCount } from '../../snapshot/cluster-change.ts';
 import { partsOf, type SeenCall, visitors } from '../../snapshot/service-calls.ts';
 import type { Link } from './graph-layers.ts';
@@ -22,7 +21,7 @@ export function linksOf(calls: readonly SeenCall[]): CallLink[] {
     if (parts.includes(to)) continue;
     const used = parts.filter((part) => called.has(part));
     for (const from of used.length > 0 ? used : parts.slice(0, 1))
-      getOrCreate(links, `${from} ${to}`, () => ({ from, to, callers: [] })).callers.push(caller);
+      links.getOrInsertComputed(`${from} ${to}`, () => ({ from, to, callers: [] })).callers.push(caller);
   }
   return [...links.values()];
 }

@@ -1,7 +1,5 @@
 /** Sorts the nodes of a graph into layers, callers before what they call, in an order with few crossings. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
-
 /** A call from one node to another, by their ids. */
 export interface Link {
   readonly from: string;
@@ -34,7 +32,7 @@ export function layersOf(ids: readonly string[], links: readonly Link[], nodesMa
   const layers = Array.from({ length: Math.max(-1, ...depths.values()) + 1 }, (): Slot[] => []);
   const slots = new Map<string, Slot>();
   const slotOf = (id: string, layer: number) =>
-    getOrCreate(slots, `${layer} ${id}`, () => {
+    slots.getOrInsertComputed(`${layer} ${id}`, () => {
       const slot = { id, layer, isLane: layer !== depths.get(id), before: [], after: [], at: layers[layer]!.length };
       layers[layer]!.push(slot);
       return slot;

@@ -1,6 +1,5 @@
 /** The graph of Services at one moment of a run: what each call carries, which fail, and where that begins. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { ShownPod } from '../../snapshot/cluster-change.ts';
 import { partsOf, visitors } from '../../snapshot/service-calls.ts';
 import { describeTraffic, rateOf, sumRecent } from '../headline/failing-requests.ts';
@@ -72,7 +71,7 @@ function podsByNode({ pods }: DescribedCluster): Map<string, ShownPod[]> {
   const byNode = new Map<string, ShownPod[]>();
   for (const pod of pods.values()) {
     if (pod.health === 'completed') continue;
-    for (const id of partsOf(pod.group ?? '')) getOrCreate(byNode, id, () => []).push(pod);
+    for (const id of partsOf(pod.group ?? '')) byNode.getOrInsert(id, []).push(pod);
   }
   return byNode;
 }

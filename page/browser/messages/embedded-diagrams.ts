@@ -2,7 +2,6 @@
 
 import { inflateSync } from 'fflate';
 import { countBefore } from '../../../protocol/binary-search.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { RecentMap } from '../../../replay/export/recent-map.ts';
 import { ActorPlaces } from '../../diagram/actor-places.ts';
 import { RunDiagrams } from '../../diagram/run-diagrams.ts';
@@ -49,5 +48,5 @@ function contentReader(): (event: number) => unknown {
 function unpack(element: Element): unknown[] {
   const parsed = new Map<string, unknown>();
   const lines = new TextDecoder().decode(inflateSync(bytesIn(element))).split('\n');
-  return lines.map((line) => (line === '' ? undefined : getOrCreate(parsed, line, () => JSON.parse(line))));
+  return lines.map((line) => (line === '' ? undefined : parsed.getOrInsertComputed(line, () => JSON.parse(line))));
 }

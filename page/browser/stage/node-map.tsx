@@ -4,7 +4,6 @@
  */
 
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { ShownNode } from '../../snapshot/cluster-change.ts';
 import type { ClusterSnapshot } from '../../snapshot/cluster-snapshot.ts';
 import { colourOf } from '../colours.ts';
@@ -68,7 +67,7 @@ function describeZone(nodes: readonly ShownNode[]): string {
 }
 
 function zonesOf(nodes: readonly ShownNode[]): [zone: string, nodes: ShownNode[]][] {
-  const zones = groupBy(nodes, ({ zone }) => zone);
+  const zones = Map.groupBy(nodes, ({ zone }) => zone);
   return [...zones].sort(([a], [b]) => byName(a, b));
 }
 

@@ -1,6 +1,5 @@
 /** Puts the faults of a run into rows, so that no band covers another. */
 
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { ShownFault } from '../../snapshot/cluster-change.ts';
 
 /** The height of a row, in px. */
@@ -13,7 +12,7 @@ export interface FaultBand extends ShownFault {
 
 /** Returns the bands in the order of time. Faults that a step began together have one. The last row has all that find no other. */
 export function faultBands(faults: Iterable<ShownFault>, rowsMax: number): FaultBand[] {
-  const together = groupBy(faults, ({ id, fromMs, toMs, healId }) =>
+  const together = Map.groupBy(faults, ({ id, fromMs, toMs, healId }) =>
     toMs === undefined && healId !== undefined ? id : `${Math.round(fromMs)} ${Math.round(toMs ?? -1)}`,
   );
   const endsMs: number[] = [];

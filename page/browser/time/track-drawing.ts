@@ -1,6 +1,5 @@
 /** The picture of the track. */
 
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { MovedSentence } from '../../snapshot/page-messages.ts';
 import type { RunTrack, TrackPart } from '../../snapshot/run-track.ts';
 import { colourOf, fontOf } from '../colours.ts';
@@ -118,7 +117,7 @@ export class TrackDrawing {
 
   #drawFaults(bands: readonly FaultBand[], endMs: number, y: number): void {
     if (bands.length > 0) this.#name('Faults', y + 8);
-    for (const [row, faults] of groupBy(bands, (band) => band.row))
+    for (const [row, faults] of Map.groupBy(bands, (band) => band.row))
       this.#drawFaultRow(faults, endMs, y + row * faultRowHeight);
   }
 
@@ -137,7 +136,7 @@ export class TrackDrawing {
     context.fillStyle = colourOf('fault-soft');
     for (const { x, endX } of bands) context.fillRect(x, y + 1, endX - x, 14);
     context.fillStyle = colourOf('fault');
-    const starts = [...groupBy(bands, ({ x }) => Math.round(x))];
+    const starts = [...Map.groupBy(bands, ({ x }) => Math.round(x))];
     for (const [i, [x, together]] of starts.entries()) {
       const label = together.map(({ text }) => text).join('; ');
       context.fillRect(x, y + 1, 2, 14);

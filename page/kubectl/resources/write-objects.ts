@@ -8,7 +8,6 @@ import {
   outputFlags,
 } from '../../../protocol/kubernetes/kubectl/printing/object-printer.ts';
 import { type JsonFields, patchTypes, pathOf, type Query } from '../../../protocol/kubernetes/kubectl/requests.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { toRfc3339Micro } from '../../../protocol/time.ts';
 import type { Invocation } from '../invocation.ts';
 import type { SelectedObject } from './select-objects.ts';
@@ -33,7 +32,7 @@ const dryRuns = new WeakMap<Invocation, DryRun>();
 
 /** Returns what `--dry-run` says. @throws CommandError */
 export function dryRunOf(call: Invocation): DryRun {
-  return getOrCreate(dryRuns, call, () => readDryRun(call));
+  return dryRuns.getOrInsertComputed(call, () => readDryRun(call));
 }
 
 function readDryRun(call: Invocation): DryRun {

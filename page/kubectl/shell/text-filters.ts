@@ -1,7 +1,6 @@
 /** The programs after a pipe that people type by habit: `grep`, `head`, `tail`, `wc -l`, `sort`. */
 
 import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
-import { escapeRegExp } from '../../../protocol/text/escape-regexp.ts';
 
 /** A program that reads lines. What it returns goes on, each text with its line breaks. */
 export interface TextFilter {
@@ -92,7 +91,7 @@ interface PatternForm {
 /** Turns a pattern of grep into one of JavaScript. In a basic one, `\|` and `\+` are operators and `|` and `+` are not. */
 function grepPattern(pattern: string, { isFixed, isExtended, isWord, isLine }: PatternForm): string {
   const source = isFixed
-    ? escapeRegExp(pattern)
+    ? RegExp.escape(pattern)
     : isExtended
       ? pattern
       : pattern.replaceAll(/\\?[|+?(){}]/g, (found) => (found.length === 2 ? found.slice(1) : `\\${found}`));

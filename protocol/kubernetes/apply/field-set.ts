@@ -9,7 +9,6 @@
  */
 
 import { keysOf, largeMapKeys, rememberKeys } from '../../large-maps.ts';
-import { getOrCreate } from '../../memoize.ts';
 import { parseElement, sortElements } from './path-element.ts';
 
 /** A set of fields by their first path element. It is immutable. */
@@ -210,7 +209,7 @@ const storedForms = new WeakMap<FieldSet, FieldsV1>();
 
 /** Returns the stored form of a set, with its elements sorted. */
 export function writeFieldSet(set: FieldSet): FieldsV1 {
-  return getOrCreate(storedForms, set, () => writeChildren({}, set));
+  return storedForms.getOrInsertComputed(set, () => writeChildren({}, set));
 }
 
 function writeChildren(written: Record<string, FieldsV1>, set: FieldSet): FieldsV1 {

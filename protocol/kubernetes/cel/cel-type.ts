@@ -1,7 +1,6 @@
 /** The types of CEL expressions, and the assignment of types to each other (cel-go's `checker`). */
 
 import { ownField } from '../../copy-object.ts';
-import { getOrCreate } from '../../memoize.ts';
 
 /** The kinds of types without parameters. */
 type SimpleKind = 'int' | 'uint' | 'double' | 'string' | 'bool' | 'bytes' | 'null' | 'dyn' | 'timestamp' | 'duration';
@@ -155,7 +154,7 @@ export class TypeBindings {
   /** Returns a type with new type parameters. `names` maps the old names to the new ones. */
   instantiate(type: CelType, names: Map<string, CelType>): CelType {
     if (type.kind !== 'param') return mapParts(type, (part) => this.instantiate(part, names));
-    return getOrCreate(names, type.name, () => this.fresh());
+    return names.getOrInsertComputed(type.name, () => this.fresh());
   }
 
   /** Returns a type with all known type parameters replaced. */

@@ -1,6 +1,5 @@
 /** The evaluator of checked expressions (cel-go's `interpreter`). */
 
-import { getOrCreate } from '../../memoize.ts';
 import type { CheckedExpression, OverloadChoice } from './checker.ts';
 import { elementOf, findElement } from './element.ts';
 import { type CostTracker, EvaluationError, noSuchOverloadError } from './evaluation-error.ts';
@@ -318,7 +317,7 @@ class Evaluator {
     const { name, value } = scope;
     const cache = value instanceof CelMap ? this.#itemCache?.of(body, name) : undefined;
     if (cache === undefined) return this.run(body, scope);
-    return getOrCreate(cache, value as CelMap, () => this.run(body, scope));
+    return cache.getOrInsertComputed(value as CelMap, () => this.run(body, scope));
   }
 
   #holds(condition: Expression, scope: Scope): boolean {

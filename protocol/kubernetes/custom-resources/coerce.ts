@@ -5,7 +5,6 @@
 
 import { copyWith, setField } from '../../copy-object.ts';
 import { isJsonObject } from '../../json-object.ts';
-import { getOrCreate } from '../../memoize.ts';
 import type { KubernetesObject, ObjectMeta } from '../../objects.ts';
 import { type DecodedObject, decodeBySchema } from '../decoding/decode.ts';
 import { formatFieldError } from '../field-errors.ts';
@@ -98,7 +97,7 @@ export function toServedVersion(custom: CustomKind, version: string, object: Kub
 function convertedObjectsOf(custom: CustomKind, version: string): WeakMap<KubernetesObject, KubernetesObject> {
   const byVersion = convertedObjects.get(custom) ?? new Map();
   convertedObjects.set(custom, byVersion);
-  return getOrCreate(byVersion, version, () => new WeakMap());
+  return byVersion.getOrInsertComputed(version, () => new WeakMap());
 }
 
 /** Returns a stored object as its own version has it: coerced to the schema, with its defaults. */

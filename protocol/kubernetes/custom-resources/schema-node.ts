@@ -1,6 +1,5 @@
 /** Conversion of a custom resource's schema to the form of built-in kinds, which server-side apply needs. */
 
-import { getOrCreate } from '../../memoize.ts';
 import { type SchemaNode, type SchemaType, schemaOfType } from '../schema/schema.ts';
 import { additionalOf, type StructuralSchema } from './structural-schema.ts';
 
@@ -15,7 +14,7 @@ const text: SchemaNode = { type: 'string', goType: 'string' };
  */
 export function customSchemaNode(schema: StructuralSchema | undefined): SchemaNode {
   if (schema === undefined) return { ...anything, type: 'object', fields: metaFields(), items: anything };
-  return getOrCreate(nodes, schema, () => rootNode(schema));
+  return nodes.getOrInsertComputed(schema, () => rootNode(schema));
 }
 
 function rootNode(schema: StructuralSchema): SchemaNode {

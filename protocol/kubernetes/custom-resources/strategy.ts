@@ -2,7 +2,6 @@
 
 import { copyWith, withFields } from '../../copy-object.ts';
 import { deepEqual } from '../../deep-equal.ts';
-import { getOrCreate } from '../../memoize.ts';
 import type { KubernetesObject } from '../../objects.ts';
 import { type FieldError, invalid } from '../field-errors.ts';
 import type { Strategy } from '../kinds/strategy.ts';
@@ -26,7 +25,7 @@ const strategies = new WeakMap<ResourceKind, Strategy<WithStatus>>();
 
 /** Returns the strategy of one version of a custom resource. */
 export function customStrategy(custom: CustomKind, kind: ResourceKind): Strategy<WithStatus> {
-  return getOrCreate(strategies, kind, () => makeStrategy(custom, kind));
+  return strategies.getOrInsertComputed(kind, () => makeStrategy(custom, kind));
 }
 
 function makeStrategy(custom: CustomKind, kind: ResourceKind): Strategy<WithStatus> {

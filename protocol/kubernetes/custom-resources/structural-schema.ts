@@ -1,7 +1,5 @@
 /** The schema of a custom resource, as in a CustomResourceDefinition: JSON schema with Kubernetes's extensions. */
 
-import { getOrCreate } from '../../memoize.ts';
-
 /** A rule in the Common Expression Language. It is stored with the schema. */
 export interface ValidationRule {
   readonly rule: string;
@@ -86,7 +84,7 @@ function innerSchemas(schema: StructuralSchema): readonly StructuralSchema[] {
 export function hasAnywhere(test: (schema: StructuralSchema) => boolean): (schema: StructuralSchema) => boolean {
   const known = new WeakMap<StructuralSchema, boolean>();
   const has = (schema: StructuralSchema): boolean => {
-    return getOrCreate(known, schema, () => test(schema) || innerSchemas(schema).some(has));
+    return known.getOrInsertComputed(schema, () => test(schema) || innerSchemas(schema).some(has));
   };
   return has;
 }

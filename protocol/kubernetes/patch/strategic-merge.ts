@@ -3,7 +3,6 @@
 import { ownField, setField, withFields, withItems } from '../../copy-object.ts';
 import { isJsonObject, type JsonObject } from '../../json-object.ts';
 import { keysOf } from '../../large-maps.ts';
-import { getOrCreate } from '../../memoize.ts';
 import { goPlain } from '../apply/go-json.ts';
 import { fieldOf, mergeKeyOf, type SchemaNode } from '../schema/schema.ts';
 
@@ -78,7 +77,7 @@ interface FieldChange {
 function fieldChanges(patch: JsonObject): Map<string, FieldChange> {
   const changes = new Map<string, FieldChange>();
   const of = (field: string): FieldChange => {
-    return getOrCreate(changes, field, () => ({}));
+    return changes.getOrInsertComputed(field, () => ({}));
   };
   for (const key of Object.keys(patch)) {
     const value = patch[key];

@@ -1,6 +1,5 @@
 /** The schema of every built-in kind: fields, types, and how lists and maps merge. */
 
-import { getOrCreate } from '../../memoize.ts';
 import { kinds, types } from './openapi-fields.ts';
 
 /** The type of a value. */
@@ -170,7 +169,9 @@ export function mergeKeyOf(node: SchemaNode | undefined): string | undefined {
 }
 
 function typeNode(name: string): BuiltInNode {
-  return getOrCreate(cache, name, () => objectNode(name.slice(name.indexOf('.') + 1), fieldTexts.get(name) ?? ''));
+  return cache.getOrInsertComputed(name, () =>
+    objectNode(name.slice(name.indexOf('.') + 1), fieldTexts.get(name) ?? ''),
+  );
 }
 
 function objectNode(name: string, text: string): BuiltInNode {
@@ -203,7 +204,7 @@ function readAttribute(text: string): FieldAttributes {
 const withoutZeros = new Map<string, SchemaNode>();
 
 function withoutZero(typeText: string, node: BuiltInNode): SchemaNode {
-  return getOrCreate(withoutZeros, typeText, () => node.with({ isUnsetByZero: true }));
+  return withoutZeros.getOrInsertComputed(typeText, () => node.with({ isUnsetByZero: true }));
 }
 
 function withFacts(typeText: string, own: FieldAttributes): SchemaNode {

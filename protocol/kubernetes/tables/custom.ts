@@ -1,7 +1,6 @@
 /** The table of a custom resource, with the printer columns of its definition. */
 
 import { isJsonObject } from '../../json-object.ts';
-import { getOrCreate } from '../../memoize.ts';
 import { sortedMap } from '../field-errors.ts';
 import { ageSince, timeOf } from './age.ts';
 import {
@@ -41,7 +40,7 @@ const tables = new WeakMap<readonly CustomColumn[], KindTable>();
  */
 export function customTable(columns: readonly CustomColumn[]): KindTable {
   if (columns.length === 0) return withoutColumns;
-  return getOrCreate(tables, columns, () => kindTable([nameColumn, ...readable(columns)]));
+  return tables.getOrInsertComputed(columns, () => kindTable([nameColumn, ...readable(columns)]));
 }
 
 const withoutColumns = kindTable([nameColumn, defaultColumn]);

@@ -1,7 +1,6 @@
 /** Discovery: the documents that tell clients which resources the API serves. */
 
 import { failure } from '../../kubernetes/status.ts';
-import { getOrCreate } from '../../memoize.ts';
 import type { HttpRequest, HttpResponse } from '../http.ts';
 import { isPretty, readRanges } from '../negotiation.ts';
 import { textResponse, toText } from '../responses.ts';
@@ -50,7 +49,7 @@ export class Discovery {
     if (make === undefined) return undefined;
     const { format, aggregated } = formatOf(request.headers.accept, path === '/api' || path === '/apis');
     const pretty = aggregated === undefined && isPretty(query, request);
-    return getOrCreate(this.#responses, `${format} ${aggregated ?? pretty} ${path}`, () => {
+    return this.#responses.getOrInsertComputed(`${format} ${aggregated ?? pretty} ${path}`, () => {
       if (aggregated === undefined) return textResponse(200, make(), format, pretty);
       const groups = this.#groups.filter(({ name }) => (name === '') === (path === '/api'));
       const type = `application/${format};g=apidiscovery.k8s.io;v=${aggregated};as=APIGroupDiscoveryList`;

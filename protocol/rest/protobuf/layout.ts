@@ -2,7 +2,6 @@
 
 import { kinds } from '../../kubernetes/schema/openapi-fields.ts';
 import { messages } from '../../kubernetes/schema/protobuf-messages.ts';
-import { getOrCreate } from '../../memoize.ts';
 
 /** A value that is not a list, a map or a message with its own fields. Some of them are messages on the wire. */
 export type Scalar =
@@ -128,7 +127,7 @@ export function layoutOfList(apiVersion: string, listKind: string): MessageLayou
   const item = messageNameOf(apiVersion, listKind.slice(0, -'List'.length));
   if (item === undefined) return undefined;
   const name = `${item}List`;
-  return getOrCreate(cache, name, () =>
+  return cache.getOrInsertComputed(name, () =>
     layoutWith(name, ['metadata!=1:ListMeta', `items!=2:[${item}]`].map(readField)),
   );
 }

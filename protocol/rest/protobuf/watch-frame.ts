@@ -1,7 +1,6 @@
 /** Watch events in protobuf: each is a `metav1.WatchEvent` after its length in four bytes. */
 
 import protobuf from 'protobufjs';
-import { getOrCreate } from '../../memoize.ts';
 import { writeEnvelope } from './envelope.ts';
 import { lengthDelimited } from './wire-tags.ts';
 
@@ -20,5 +19,5 @@ export function writeFrame(type: string, object: object): Uint8Array {
 
 /** Encodes an object. One without a message becomes an empty object. */
 function sharedEnvelope(object: object): Uint8Array {
-  return getOrCreate(envelopes, object, () => writeEnvelope(object) ?? new Uint8Array());
+  return envelopes.getOrInsertComputed(object, () => writeEnvelope(object) ?? new Uint8Array());
 }

@@ -5,7 +5,6 @@ import type { SavedActor } from '../../../engine/core/saved-actor.ts';
 import { IsolatedActor, type IsolatedActorOptions } from '../../../engine/isolated-actor/isolated-actor.ts';
 import type { Chart, StateValue } from '../../../engine/statechart/chart.ts';
 import type { StateConfig } from '../../../engine/statechart/state-name.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { migrateContainer, migrateState } from './states.ts';
 
 /** Where and when an actor is restored. */
@@ -21,7 +20,7 @@ const defaults = new Map<Components, ComponentConfigs>();
 export function withNewerFlags<T>(kind: string, holder: T, components = componentsOf()): T {
   const config = (holder as { config?: unknown } | undefined)?.config;
   if (typeof config !== 'object' || config === null) return holder;
-  const configs = getOrCreate(defaults, components, () => parseSettings({}, undefined, components.flags));
+  const configs = defaults.getOrInsertComputed(components, () => parseSettings({}, undefined, components.flags));
   const flags = configs[components.addons.find(({ actor }) => actor?.kind === kind)?.name ?? kind];
   if (flags === undefined || Object.keys(flags).every((name) => name in config)) return holder;
   return { ...holder, config: { ...flags, ...config } };

@@ -1,7 +1,6 @@
 /** The tracks of one actor: one for its lifetime and its work, and one for each region of its chart that changes. */
 
 import { regionsOf } from '../../../lab/runs/tracks/state-regions.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { SliceArguments, Track } from './track.ts';
 
 /**
@@ -97,7 +96,7 @@ export class ActorTracks {
       if (!regions.some((region) => region.name === name)) yield* this.#change(row, [], atNs);
     }
     for (const { name, states } of regions) {
-      const row = getOrCreate(this.#rows, name, () => ({
+      const row = this.#rows.getOrInsertComputed(name, () => ({
         states: [],
         sinceNs: atNs,
         track: name === '' ? this.main : undefined,

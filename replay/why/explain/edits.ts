@@ -4,7 +4,6 @@ import { deepEqual } from '../../../protocol/deep-equal.ts';
 import type { FieldDifference } from '../../../protocol/field-differences.ts';
 import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
 import { messageId } from '../../../protocol/message.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { Deployment, KubernetesObject, Pod } from '../../../protocol/objects.ts';
 import type { ReasonInput } from '../../../protocol/reasons/reason.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
@@ -50,7 +49,7 @@ export function lastEdits(
   const all = list === undefined ? [] : editsOf(facts, list).filter((edit) => edit.atMs <= atMs);
   const start = all.findLastIndex(({ verb }) => verb !== 'changed');
   const changes = all.slice(start + 1);
-  const byPath = groupBy(
+  const byPath = Map.groupBy(
     changes.flatMap(({ fields }) => fields),
     ({ path }) => path,
   );

@@ -4,7 +4,6 @@ import type { MessageMatch } from '../../../engine/core/message-matcher.ts';
 import { type MessagePath, makePathMatcher } from '../../../engine/core/message-path.ts';
 import { isUnder } from '../../../engine/core/subscription-table.ts';
 import { formatDuration } from '../../../protocol/flags.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import type { AwaitedComponent } from '../../../protocol/reasons/reason.ts';
 import { matchesPattern } from '../../../protocol/star-pattern.ts';
@@ -60,7 +59,7 @@ export function explainMessageFaults(facts: RunFacts, harm: MessageHarm): Explan
   const most = Math.max(...found.map(({ weight }) => weight));
   // Faults add up. One step can have a fault for each end of the way.
   const heavy = found.filter(({ weight }) => weight >= most / 3).sort((a, b) => b.weight - a.weight);
-  const steps = groupBy(heavy, ({ event: { momentMs, command } }) => JSON.stringify([momentMs, command?.args[1]]));
+  const steps = Map.groupBy(heavy, ({ event: { momentMs, command } }) => JSON.stringify([momentMs, command?.args[1]]));
   return chain(...[...steps.values()].map(([first]) => explainEvent(facts, first?.event)));
 }
 

@@ -4,7 +4,6 @@ import { programOf } from '../../../actors/programs/process-plan.ts';
 import { defaultCpuMs, defaultLatencyMs } from '../../../actors/programs/workload/described-workload.ts';
 import { programAnnotation } from '../../../protocol/container-program.ts';
 import { cpuMilli } from '../../../protocol/kubernetes/quantity.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { Bottleneck } from '../../../protocol/reasons/cause.ts';
 import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import { type ReasonInput, specInputs } from '../../../protocol/reasons/reason.ts';
@@ -217,7 +216,7 @@ export function loadFactors(facts: RunFacts, course: PodCourse, run: ContainerRu
   const meanOf = (seconds: readonly ServerSecond[]) =>
     sumOf(seconds, ({ sumMs }) => sumMs) / sumOf(seconds, ({ answered }) => answered);
   const calmMs = 100 + 2 * meanOf(all.slice(0, 10));
-  const periods = [...groupBy(all, (one) => Math.floor(one.atMs / windowMs)).values()].slice(0, -1);
+  const periods = [...Map.groupBy(all, (one) => Math.floor(one.atMs / windowMs)).values()].slice(0, -1);
   const isCalm = (seconds: readonly ServerSecond[]) =>
     meanOf(seconds) < calmMs && seconds.every(({ count, answered }) => answered === count);
   const onsetMs = (periods.findLast(isCalm) ?? all)[0]?.atMs ?? atMs;

@@ -2,7 +2,6 @@
 
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { matchesLabels, selectorFromLabels } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { Deployment, Pod, Service } from '../../../protocol/objects.ts';
 import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import { specInputs } from '../../../protocol/reasons/reason.ts';
@@ -95,7 +94,7 @@ export function explainLostEndpoint(facts: RunFacts, course: ServiceCourse, atMs
       }),
     );
     const caused = earlier.filter(({ cause }) => cause);
-    const others = [...groupBy(caused, rootOf)].flatMap(([root, alike]) =>
+    const others = [...Map.groupBy(caused, rootOf)].flatMap(([root, alike]) =>
       alike.map((one, i) => (i === 0 && root !== rootOf(why) ? one : onlyEvents(one))),
     );
     const written = why.links.length === 0 && explainEvent(facts, facts.origins.writeOf(entry.revision)?.origin);

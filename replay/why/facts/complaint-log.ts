@@ -1,7 +1,6 @@
 /** What the processes of a run have said: their decisions, and their complaints in logs, in replies, and before they exited. */
 
 import type { Evidence } from '../../../protocol/evidence.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { ProcessExited } from '../../../protocol/messages/container.ts';
 import type { Packet } from '../../../protocol/messages/network.ts';
 import { addToSet } from '../../../protocol/multimap.ts';
@@ -78,7 +77,7 @@ export class ComplaintLog {
     const note = fields as DecisionNote;
     const { about, fieldsOf = about, does } = note;
     const [own, other] = [about, fieldsOf].map(({ kind, namespace, name }) => `${kind} ${namespace} ${name}`);
-    const all = getOrCreate(this.#lists, `${own} ${address.split('.').at(-1)}`, () => []);
+    const all = this.#lists.getOrInsert(`${own} ${address.split('.').at(-1)}`, []);
     if (!does && !all.at(-1)?.does) return;
     all.push({
       ...note,

@@ -3,7 +3,6 @@
 import { renewedNodes } from '../../../protocol/hollow-nodes.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { KeyEvent, KeyValue } from '../../../protocol/messages/etcd.ts';
 import type { EndpointSlice, KubernetesObject, Lease, Node, Pod, Service } from '../../../protocol/objects.ts';
 import { asObject } from '../../diff/message-subject.ts';
@@ -78,7 +77,7 @@ export class ObjectCourses {
   addAddress(uid: string, ip: string, atMs: number): void {
     const course = this.pods.get(uid);
     if (course === undefined || course.pod.spec?.hostNetwork === true) return;
-    const owners = getOrCreate(this.#addresses, ip, () => []);
+    const owners = this.#addresses.getOrInsert(ip, []);
     if (owners.at(-1)?.course !== course) owners.push({ atMs, course });
   }
 
@@ -131,17 +130,16 @@ export class ObjectCourses {
     if (workload === former) return;
     this.#podsOfWorkloads.delete(former);
     for (const course of pods) course.workload = workload;
-    getOrCreate(this.#podsOfWorkloads, workload, () => []).push(...pods);
+    this.#podsOfWorkloads.getOrInsert(workload, []).push(...pods);
   }
 
   #addPod(pod: Pod, isGone: boolean, when: Revision): void {
     const { uid = '', deletionTimestamp } = pod.metadata;
-    const course = getOrCreate(
-      this.pods,
+    const course = this.pods.getOrInsertComputed(
       uid,
       (): PodCourse => ({ pod, created: when, versions: [], workload: this.versions.workloadOf(pod) }),
     );
-    if (course.versions.length === 0) getOrCreate(this.#podsOfWorkloads, course.workload, () => []).push(course);
+    if (course.versions.length === 0) this.#podsOfWorkloads.getOrInsert(course.workload, []).push(course);
     course.pod = pod;
     if (isGone || deletionTimestamp !== undefined) course.deleted ??= when;
     if (isGone) course.goneMs = when.atMs;
@@ -163,14 +161,14 @@ export class ObjectCourses {
   }
 
   #serviceOf({ metadata: { namespace = '' } }: KubernetesObject, name = ''): ServiceCourse {
-    return getOrCreate(this.services, `${namespace}/${name}`, () => {
+    return this.services.getOrInsertComputed(`${namespace}/${name}`, () => {
       const service = { apiVersion: 'v1', kind: 'Service', metadata: { name, namespace } } as Service;
       return { service, deletions: [], endpoints: [], slices: new Map() };
     });
   }
 
   #nodeOf(name: string): NodeCourse {
-    return getOrCreate(this.nodes, name, () => ({ silences: [], renewedMs: Number.NEGATIVE_INFINITY }));
+    return this.nodes.getOrInsertComputed(name, () => ({ silences: [], renewedMs: Number.NEGATIVE_INFINITY }));
   }
 }
 

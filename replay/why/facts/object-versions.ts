@@ -2,7 +2,6 @@
 
 import { createdEvent } from '../../../protocol/kubernetes/kinds/events/event-v1.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { ObjectCreate, ObjectPatch } from '../../../protocol/messages/api.ts';
 import type { EventOccurred } from '../../../protocol/messages/pod-worker.ts';
 import type { KubernetesEvent, KubernetesObject } from '../../../protocol/objects.ts';
@@ -64,9 +63,9 @@ export class ObjectVersions {
   add(object: KubernetesObject, isGone: boolean, when: Revision): void {
     const { kind, metadata } = object;
     if (skippedKinds.includes(kind)) return;
-    const all = getOrCreate(this.#kinds, kind, () => new Map<string, VersionList>());
+    const all = this.#kinds.getOrInsertComputed(kind, () => new Map<string, VersionList>());
     const key = `${metadata.namespace ?? ''}/${metadata.name}`;
-    const list = getOrCreate(all, key, (): VersionList => ({ last: object, versions: [] }));
+    const list = all.getOrInsertComputed(key, (): VersionList => ({ last: object, versions: [] }));
     list.last = object;
     list.versions.push({ ...when, value: isGone ? undefined : object });
   }
@@ -91,7 +90,7 @@ export class ObjectVersions {
       ...current.sighting({ object: `${kind.toLowerCase()}/${name}`, uid, ...(container && { container }) }),
       event,
     };
-    if (!isOfKubelet) getOrCreate(this.#events, uid ?? '', () => []).push(timed);
+    if (!isOfKubelet) this.#events.getOrInsert(uid ?? '', []).push(timed);
     this.allEvents.push(timed);
   }
 

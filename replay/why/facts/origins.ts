@@ -5,7 +5,6 @@
 
 import { REPLY, REQUEST } from '../../../engine/core/envelope.ts';
 import { storageKey } from '../../../protocol/kubernetes/storage/storage-keys.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { KvCommitted, TxnBody } from '../../../protocol/messages/etcd.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { isWrite, type WriteBody } from '../../../protocol/text/api-writes.ts';
@@ -90,7 +89,8 @@ export class Origins {
     }
     this.#keep(from, seq);
     const kept = write ?? this.current;
-    if (role === REQUEST && kept !== undefined) getOrCreate(this.#ofRequests, from, () => new Map()).set(request, kept);
+    if (role === REQUEST && kept !== undefined)
+      this.#ofRequests.getOrInsertComputed(from, () => new Map()).set(request, kept);
   }
 
   #handleDelivered({ message, receiver }: MessageDelivered, atMs: number): void {
@@ -111,7 +111,7 @@ export class Origins {
         .reduce(later, undefined);
     if (this.current === undefined || type === 'packet.forward') return;
     if (this.current.atMs > (this.#reached.get(receiver)?.at(-1)?.event.atMs ?? -1))
-      getOrCreate(this.#reached, receiver, () => []).push({ event: this.current, atMs });
+      this.#reached.getOrInsert(receiver, []).push({ event: this.current, atMs });
   }
 
   #originOfObject(holder: unknown): OutsideEvent | undefined {
@@ -120,7 +120,7 @@ export class Origins {
   }
 
   #keep(address: string, seq: number): void {
-    if (this.current !== undefined) getOrCreate(this.#ofMessages, address, () => [])[seq] = this.current;
+    if (this.current !== undefined) this.#ofMessages.getOrInsert(address, [])[seq] = this.current;
   }
 }
 

@@ -10,7 +10,6 @@ import {
 } from '../../../actors/node/network/services.ts';
 import type { NetworkSelf } from '../../../actors/node/network/state.ts';
 import type { SavedActor } from '../../../engine/core/saved-actor.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { ContainerInput, ProcessStatus, SignalSend } from '../../../protocol/messages/container.ts';
 import type { ForwardingRule, Packet, RulesApply } from '../../../protocol/messages/network.ts';
 import type { PodTerminate } from '../../../protocol/messages/pod-worker.ts';
@@ -134,7 +133,7 @@ export class ProcessCourses {
       podOf(address) === undefined &&
       (atMs >= 0 || !this.lives.has(address))
     )
-      getOrCreate(this.lives, address, () => []).push({
+      this.lives.getOrInsert(address, []).push({
         ...this.#seen(undefined, atMs),
         origin: undefined,
         isUp: true,
@@ -151,7 +150,7 @@ export class ProcessCourses {
       if (atMs < 0) run.listenedMs = atMs;
       run.ports.push(...((memory as AppContainerState | undefined)?.plan?.ports ?? []));
       this.running.set(address, run);
-      getOrCreate(this.runs, uidOf(address), () => []).push(run);
+      this.runs.getOrInsert(uidOf(address), []).push(run);
     }
   }
 
@@ -172,13 +171,16 @@ export class ProcessCourses {
       const run = this.running.get(from.replace('.worker.', '.container.'));
       if (run !== undefined) run.stopped ??= this.#seen(run);
     } else if (type === 'pod.terminate')
-      getOrCreate(this.terminations, uidOfWorker(to), () => ({ ...this.#seen(), ...(body as PodTerminate['body']) }));
+      this.terminations.getOrInsertComputed(uidOfWorker(to), () => ({
+        ...this.#seen(),
+        ...(body as PodTerminate['body']),
+      }));
     else if (type === 'disk.filled') {
       const run = this.running.get(to);
       if (run !== undefined) run.diskFull ??= this.#seen(run);
     } else if (type === 'balancer.set') {
       const { service, hosts } = body as { service: string; hosts: readonly string[] };
-      const all = getOrCreate(this.balancers, service, () => []);
+      const all = this.balancers.getOrInsert(service, []);
       if (String(hosts) !== String(all.at(-1)?.hosts)) all.push({ ...this.#seen(), origin, hosts });
     } else if (type === 'rules.applied' || type === 'rules.refused') {
       const known = this.#tableOf(from);
@@ -193,6 +195,6 @@ export class ProcessCourses {
   }
 
   #tableOf(network: string) {
-    return getOrCreate(this.#tables, network, () => ({ table: emptyTable() }));
+    return this.#tables.getOrInsertComputed(network, () => ({ table: emptyTable() }));
   }
 }

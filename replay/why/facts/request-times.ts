@@ -1,6 +1,5 @@
 /** Where the time of requests went, and how much each server had to do, second by second. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Packet } from '../../../protocol/messages/network.ts';
 import type { Witness } from '../../../protocol/reasons/cause.ts';
 import type { LineLogged, RecordedMessage, TraceRecord } from '../../../protocol/trace/records.ts';
@@ -227,16 +226,20 @@ export class RequestTimes {
   #serverAt(address: string) {
     const run = this.#processes.running.get(address);
     return (
-      run && getOrCreate(this.#servers, run, (): ServerLoad => ({ open: 0, seconds: new Map(), calls: new Map() }))
+      run &&
+      this.#servers.getOrInsertComputed(run, (): ServerLoad => ({ open: 0, seconds: new Map(), calls: new Map() }))
     );
   }
 
   #add(client: string, atMs: number, spans: readonly TimeSpan[]): ClientSecond {
-    const seconds = getOrCreate(this.clients, client, () => new Map<number, ClientSecond>());
-    const second = getOrCreate(seconds, Math.floor(atMs / 1000), (): ClientSecond => ({ count: 0, places: new Map() }));
+    const seconds = this.clients.getOrInsertComputed(client, () => new Map<number, ClientSecond>());
+    const second = seconds.getOrInsertComputed(
+      Math.floor(atMs / 1000),
+      (): ClientSecond => ({ count: 0, places: new Map() }),
+    );
     for (const span of spans) {
       const key = `${span.place} ${this.#processes.workloads.get(span.way.at(-1) as string)}`;
-      const sum = getOrCreate(second.places, key, () => ({ sumMs: 0, longest: span }));
+      const sum = second.places.getOrInsertComputed(key, () => ({ sumMs: 0, longest: span }));
       sum.sumMs += span.ms;
       if (span.ms > sum.longest.ms) sum.longest = span;
     }
@@ -254,5 +257,5 @@ function secondOf(seconds: Map<number, ServerSecond>, atMs: number): ServerSecon
     sumMs: 0,
     openMax: 0,
   });
-  return getOrCreate(seconds, Math.floor(atMs / 1000), empty);
+  return seconds.getOrInsertComputed(Math.floor(atMs / 1000), empty);
 }

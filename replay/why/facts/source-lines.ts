@@ -2,7 +2,6 @@
 
 import { isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments, visit, type YAMLMap } from 'yaml';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { RecordedStory } from '../../../trace/format/header.ts';
 
@@ -43,7 +42,7 @@ export class SourceLines {
       const add = (_: unknown, map: YAMLMap) => {
         if (!map.has('apiVersion')) return undefined;
         const key = `${map.get('kind')}/${map.getIn(['metadata', 'name'])}`;
-        getOrCreate(found, key, () => []).push({ file, lines, map });
+        found.getOrInsert(key, []).push({ file, lines, map });
         return map.has('items') ? undefined : visit.SKIP;
       };
       for (const document of parseAllDocuments(text, { lineCounter: lines })) visit(document, { Map: add });

@@ -1,6 +1,5 @@
 /** Collects the failed requests of a trace from their clients' notes, each try with the hops of its packets. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { messageId } from '../../../protocol/message.ts';
 import type { NameRefused, Packet, Payload } from '../../../protocol/messages/network.ts';
 import type { EventOccurred } from '../../../protocol/messages/pod-worker.ts';
@@ -135,7 +134,7 @@ export class TryLog {
     else if (hops?.push(hop) === hopsMax) hops.splice(hopsMax / 3, hopsMax / 3);
     if (hop.kind === 'request' && packet !== undefined) this.#keys.set(key, requestKey(packet));
     if (isFirst && packet !== undefined && from.includes('.master.')) {
-      const flows = getOrCreate(this.#componentCalls, from, () => []);
+      const flows = this.#componentCalls.getOrInsert(from, []);
       if (flows.push(key) > componentCallsMax) flows.shift();
     }
   }
@@ -174,7 +173,7 @@ export class TryLog {
     else if (hop.kind === 'answer') {
       const host = (body as NameRefused['body']).name.replace(/\.$/, '');
       const note = { number: 0, host, lookup: request, failure: 'dns' } as const;
-      getOrCreate(this.failedLookups, receiver, () => []).push({ atMs, call: this.#tryOf(receiver, note, atMs, 0) });
+      this.failedLookups.getOrInsert(receiver, []).push({ atMs, call: this.#tryOf(receiver, note, atMs, 0) });
     } else if (
       receiver === packet?.origin &&
       (hop.kind === 'data' || (hop.kind === 'response' && Number(hop.detail) < 400))
@@ -204,7 +203,7 @@ export class TryLog {
   #handleFailure(client: string, note: RequestNotes['request failed'], atMs: number): void {
     const failed = this.#tryOf(client, note, atMs, 0);
     this.last = failed;
-    const onsets = getOrCreate(this.onsets, note.host, () => []);
+    const onsets = this.onsets.getOrInsert(note.host, []);
     const onset = onsets.at(-1);
     if (onset !== undefined && atMs - onset.lastMs < quietMs) onset.lastMs = atMs;
     else onsets.push({ atMs, call: failed, lastMs: atMs });
@@ -221,7 +220,7 @@ export class TryLog {
     if (!note.isLast) this.#retried.set(name, tries);
     else {
       this.failed.push(tries);
-      getOrCreate(this.ownCalls, client, () => []).push({ atMs, call: failed });
+      this.ownCalls.getOrInsert(client, []).push({ atMs, call: failed });
     }
   }
 

@@ -1,7 +1,6 @@
 /** What the workers of pods were waiting for. A trace need not have states, so they are replayed when somebody asks. */
 
 import { containerWaits, podWaits, waitIn } from '../../../actors/node/pod/waits.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Reason } from '../../../protocol/reasons/reason.ts';
 import type { TraceRecord } from '../../../protocol/trace/records.ts';
 import type { TraceHeader } from '../../../trace/format/header.ts';
@@ -42,14 +41,14 @@ export class WorkerWaits {
       this.#uids.set(record.address, uidOfWorker(record.address));
     const uid = this.#uids.get(actorOf(record));
     if (uid === undefined || this.#cutMs.has(uid)) return;
-    const records = getOrCreate(this.#records, uid, () => [...this.#hosts.values()]);
+    const records = this.#records.getOrInsertComputed(uid, () => [...this.#hosts.values()]);
     if (records.push(record) > podRecordsMax || ++this.#count > recordsMax) this.#cutMs.set(uid, atMs);
   }
 
   /** Returns what the worker of a pod, or else one of its containers, was waiting for at a time, and since when. */
   waitAt(uid: string, atMs: number): WorkerWait | undefined {
     if (atMs >= (this.#cutMs.get(uid) ?? Number.POSITIVE_INFINITY)) return undefined;
-    const workers = getOrCreate(this.#replayed, uid, () => this.#replay(uid));
+    const workers = this.#replayed.getOrInsertComputed(uid, () => this.#replay(uid));
     return workers.map((waits) => entryAt(waits, atMs)).find((wait) => wait?.reason !== undefined);
   }
 
@@ -67,7 +66,7 @@ export class WorkerWaits {
       const actor = differing.has(address) ? undefined : replay.replayers.get(address)?.actor;
       const state = actor?.chartState === undefined ? undefined : actor.chart.value(actor);
       const reason = state === undefined ? undefined : waitIn(address.endsWith(uid) ? podWaits : containerWaits, state);
-      const waits = getOrCreate(workers, address, () => []);
+      const waits = workers.getOrInsert(address, []);
       if (waits.at(-1)?.reason !== reason) waits.push({ atMs: record.clockMs - this.#beginMs, reason });
     }
     return [...workers.values()];

@@ -3,7 +3,6 @@
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import type { FieldDifference } from '../../../protocol/field-differences.ts';
 import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { Witness } from '../../../protocol/reasons/cause.ts';
 import { differingFields, normalizeJson, normalizeText } from '../../diff/fields.ts';
@@ -61,7 +60,7 @@ function objectsAt(facts: RunFacts, atMs: number): ReadonlyMap<string, readonly 
     const isRevision = object?.kind === 'ReplicaSet' || object?.kind === 'ControllerRevision';
     return object === undefined || isRevision || isDeleting(object) ? [] : { list, object };
   });
-  return groupBy(present, ({ object }) => `${subjectOf(facts, object)} ${normalizeText(titleOf(object))}`);
+  return Map.groupBy(present, ({ object }) => `${subjectOf(facts, object)} ${normalizeText(titleOf(object))}`);
 }
 
 /** Describes an object that only the failing run has, unless a client has created it. */
@@ -110,7 +109,7 @@ function compareFields(
       !edited.some((path) => path.includes(field.path) || field.path.startsWith(path)) &&
       confirming.every((found) => found.some((one) => isSameDifference(field, one))),
   );
-  return [...groupBy(fields, ({ path }) => path.startsWith('status'))].map(([isStatus, some]) => {
+  return [...Map.groupBy(fields, ({ path }) => path.startsWith('status'))].map(([isStatus, some]) => {
     // The status of a workload or a pod mostly counts what other lines say.
     const told = some.slice(0, fieldsMax);
     const text = `${titleOf(object)} has ${told.map(describeField).join(', and ')}`;

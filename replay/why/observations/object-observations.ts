@@ -2,7 +2,6 @@
 
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { KubernetesObject, Node, Pod } from '../../../protocol/objects.ts';
 import { joinNames } from '../../../protocol/text/lists.ts';
 import { describeSelector } from '../explain/services.ts';
@@ -172,7 +171,7 @@ function endpointStates(facts: RunFacts, course: ServiceCourse, entry: Timed<rea
   if (entry.value.length === 0)
     return [{ code: 'no-endpoints', weight: weights.problem, text: `${title} has no ready endpoint` }];
   const pods = entry.value.flatMap((uid) => facts.objects.pods.get(uid)?.pod ?? []);
-  const owners = [...groupBy(pods, (pod) => titleOf(rootObjectOf(facts, pod))).keys()].sort();
+  const owners = [...Map.groupBy(pods, (pod) => titleOf(rootObjectOf(facts, pod))).keys()].sort();
   if (owners.length === 0) return [];
   const unfollowed = `${title} has no selector, so its endpoints do not follow its pods`;
   if (describeSelector(service) === '') return [{ code: 'endpoints', weight: weights.notable, text: unfollowed }];

@@ -1,6 +1,5 @@
 /** All observations of a run, and what they add up to in a period. */
 
-import { groupBy } from '../../../protocol/multimap.ts';
 import { sumOf } from '../explain/servers.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { ObjectGraph } from './object-graph.ts';
@@ -24,7 +23,7 @@ function observationsOf(facts: RunFacts): ReadonlyMap<string, readonly Observati
     const all = [...observeObjects(facts), ...observeSpread(facts), ...observeProcesses(facts)].sort(
       (a, b) => a.fromMs - b.fromMs,
     );
-    return groupBy(all, keyOf);
+    return Map.groupBy(all, keyOf);
   });
 }
 

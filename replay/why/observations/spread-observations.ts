@@ -1,7 +1,6 @@
 /** What only the replicas of a workload show together: that they share one node, or that some get no requests. */
 
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import { nameOf } from '../explain/phrases.ts';
 import { workloadsOf } from '../explain/services.ts';
 import { isActiveAt, type PodCourse, podAt } from '../facts/object-courses.ts';
@@ -47,7 +46,7 @@ function observeWorkload(facts: RunFacts, workload: VersionList): Observation[] 
 
 function loadOf(facts: RunFacts, { pod }: PodCourse, periodMs: number) {
   const seconds = (facts.processes.runs.get(pod.metadata.uid ?? '') ?? []).flatMap((run) => facts.times.secondsOf(run));
-  return groupBy(seconds, ({ atMs }) => Math.floor(atMs / periodMs));
+  return Map.groupBy(seconds, ({ atMs }) => Math.floor(atMs / periodMs));
 }
 
 function sharedNode(facts: RunFacts, title: string, pods: readonly PodCourse[]): SpreadState[] {

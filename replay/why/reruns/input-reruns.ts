@@ -1,7 +1,6 @@
 /** Reruns of a recording without a story. Its inputs come again at their times, for the same targets. */
 
 import type { RecordedInput } from '../../../engine/core/engine-input.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { RecordedRun } from '../../rerun/recorded-run.ts';
 import { canBranch, Rerun } from '../../rerun/rerun.ts';
 import { findCauses, inputsOfRun, type RecordedCause } from '../../whatif/recorded-causes.ts';
@@ -33,7 +32,8 @@ export class InputReruns implements Reruns {
     const causeOf = new Map<RecordedInput | undefined, RecordedCause>(
       findCauses(inputs).flatMap((cause) => cause.inputs.map((input) => [input, cause] as const)),
     );
-    const byTarget = () => groupBy(moments.flat(), (event) => causeOf.get(inputs[event.input ?? -1]) ?? event).values();
+    const byTarget = () =>
+      Map.groupBy(moments.flat(), (event) => causeOf.get(inputs[event.input ?? -1]) ?? event).values();
     for (const events of unit === 'moment' ? moments : byTarget()) {
       const causes = new Set(events.flatMap(({ input }) => causeOf.get(inputs[input ?? -1]) ?? []));
       if (causes.size > 0 || events.some(this.#plannedEditOf))

@@ -3,7 +3,6 @@
 import type { RecordedInput } from '../../../engine/core/engine-input.ts';
 import { findResource } from '../../../protocol/kubernetes/resources.ts';
 import type { ChangesPlan, PlannedChange } from '../../../protocol/messages/user.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { OutsideEvent } from '../facts/outside-events.ts';
 
 /** A change, and the input that has planned it. */
@@ -18,7 +17,7 @@ function changesOf({ deed }: RecordedInput): readonly PlannedChange[] {
 
 /** Returns a function that finds the plan behind a write. */
 export function plannedEditFinder(inputs: readonly RecordedInput[], epochMs: number) {
-  const byObject = groupBy(
+  const byObject = Map.groupBy(
     inputs.flatMap((input) => changesOf(input).map((change): PlannedEdit => ({ change, input }))),
     ({ change: { target } }) => `${findResource(target.resource)?.kind ?? ''} ${target.namespace ?? ''}/${target.name}`,
   );

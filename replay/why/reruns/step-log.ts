@@ -1,7 +1,5 @@
 /** Notes what each step of a story does in its run, and so finds the candidates for a cause. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { Story } from '../../../story/format/story.ts';
 import { elapsed, type RunContext } from '../../../story/play/run-context.ts';
 import { actionNamesIn } from '../../../story/story-actions.ts';
@@ -35,7 +33,7 @@ export class StepLog implements StepCourse {
     const { random } = context;
     context.onStep = (name) => {
       this.#step = numberOf(name);
-      getOrCreate(this.begunMs, this.#step, () => elapsed(context));
+      this.begunMs.getOrInsertComputed(this.#step, () => elapsed(context));
     };
     context.skipsStep = (name) => {
       this.stoppedAt ??= numberOf(name);
@@ -53,7 +51,7 @@ export class StepLog implements StepCourse {
   /** Lets the steps of a rerun choose as they did, whichever are left out. Returns a list that gets those that fail. */
   guide(context: RunContext, random: () => number): number[] {
     const later = this.#draws.filter(({ atMs }) => atMs > elapsed(context));
-    const draws = groupBy(later, ({ step }) => step);
+    const draws = Map.groupBy(later, ({ step }) => step);
     const failed: number[] = [];
     let step = 0;
     context.onStep = (name) => {
@@ -66,7 +64,7 @@ export class StepLog implements StepCourse {
 
   /** Returns the steps and flows that a rerun can leave out, and the steps that only end a fault. */
   findCandidates(story: Story, facts: RunFacts): { candidates: CauseCandidate[]; repairs: number[] } {
-    const eventsOf = groupBy(facts.events.all, ({ input }) => this.#stepOfInput[input ?? -1]);
+    const eventsOf = Map.groupBy(facts.events.all, ({ input }) => this.#stepOfInput[input ?? -1]);
     const candidates = flowsOf(story, facts);
     const repairs: number[] = [];
     for (const [step, atMs] of this.begunMs) {

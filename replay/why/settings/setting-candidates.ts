@@ -3,7 +3,6 @@
 import { componentsOf } from '../../../cluster/components.ts';
 import type { Flag, Flags } from '../../../protocol/flags.ts';
 import { schemaOf } from '../../../protocol/kubernetes/schema/schema.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import { sentencesOf } from '../../../protocol/reasons/answer-lines.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import type { WhyAnswer } from '../answers.ts';
@@ -76,7 +75,7 @@ function ofObjects(
   // Without the object that is asked about, or that reports the trouble, there is no question.
   const needed = new Set([...subjects, ...complaining.map(({ subject }) => subject)]);
   const written = writtenObjectsOf(script, facts.header?.story?.files ?? new Map());
-  return [...groupBy(written, ({ target }) => subjectOf(facts, target))].flatMap(([subject, versions]) => {
+  return [...Map.groupBy(written, ({ target }) => subjectOf(facts, target))].flatMap(([subject, versions]) => {
     const distance = Math.min(
       toSymptom.get(subject) ?? Infinity,
       (toAnswer.get(subject) ?? Infinity) + 1,
@@ -105,7 +104,7 @@ function ofFields(facts: RunFacts, versions: readonly WrittenObject[]): SettingC
       .filter(({ names }) => !(isScaled && source.role === 'first' && names.join('.') === 'spec.replicas'))
       .map((change) => ({ ...change, source }));
   });
-  const alike = groupBy(changes, ({ source, names, value }) => JSON.stringify([ownerOf(source), names, value]));
+  const alike = Map.groupBy(changes, ({ source, names, value }) => JSON.stringify([ownerOf(source), names, value]));
   return [...alike.values()].map((all) => {
     // A patch keeps what it does not mention.
     const places = all.filter(({ source, isWritten }, i) => i === 0 || isWritten || source.role !== 'patch');

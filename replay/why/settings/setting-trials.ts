@@ -1,6 +1,5 @@
 /** Tries the remedies for a symptom, and on request every setting near it. It keeps those with which the symptom is gone. */
 
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { WhyAnswer } from '../answers.ts';
 import type { StoryReruns } from '../reruns/story-reruns.ts';
 import type { Symptom } from '../symptoms/symptom.ts';
@@ -78,7 +77,7 @@ function tryOffers(offers: readonly (readonly Offer[])[], attempt: Attempt): Fou
     if (remedy !== undefined) found.push(remedy);
   }
   const smallest = offers.flatMap((amounts) => amounts.slice(0, 1));
-  for (const own of groupBy(smallest, ({ workload }) => workload).values())
+  for (const own of Map.groupBy(smallest, ({ workload }) => workload).values())
     if (found.length === 0) found.push(...tryTogether(withoutConflicts(own), tryOffer));
   return found;
 }

@@ -3,7 +3,6 @@
 import { relative } from 'node:path';
 import { stringify } from 'yaml';
 import { isJsonObject } from '../../../protocol/json-object.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import { plural } from '../../../protocol/text/counts.ts';
 import { listWords } from '../../../protocol/text/lists.ts';
 import { describeCounts } from '../reruns/trial-words.ts';
@@ -93,7 +92,7 @@ export function describeChanges(changes: readonly SettingChange[]): string {
     if (value === null) return names.length === 0 ? 'nothing' : `no \`${shortPathOf(names)}\``;
     return `\`${written ?? `${shortPathOf(names)}: ${inOneLine(value)}`}\``;
   };
-  const byOwner = [...groupBy(changes, ({ owner }) => owner)];
+  const byOwner = [...Map.groupBy(changes, ({ owner }) => owner)];
   return byOwner.map(([owner, own]) => `${listWords(own.map(describeOne))} in ${owner}`).join('; ');
 }
 

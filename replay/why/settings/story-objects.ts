@@ -3,7 +3,6 @@
 import { type FieldPath, fieldAt } from '../../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../../cluster/manifests/manifests.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { KubernetesObject, Service } from '../../../protocol/objects.ts';
 import { learnApplication } from '../../../story/application/learn/learn-application.ts';
 import { flowsOf } from '../../../story/application/play/flows.ts';
@@ -26,7 +25,7 @@ export class StoryObjects {
   constructor(script: PreparedStory, facts: RunFacts, atMs: number) {
     const written = writtenObjectsOf(script, facts.header?.story?.files ?? new Map());
     this.#facts = facts;
-    this.#written = groupBy(written, ({ target }) => keyOfObject(objectNameOf({ object: target })));
+    this.#written = Map.groupBy(written, ({ target }) => keyOfObject(objectNameOf({ object: target })));
     for (const [key, sources] of this.#written) {
       const manifest = sources.find((one) => one.manifest)?.manifest;
       if (manifest === undefined) continue;

@@ -1,7 +1,6 @@
 /** What is wrong with an object of any kind, as a symptom. */
 
 import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { answerOf, type WhyAnswer } from '../answers.ts';
 import { editsOf, eventOf } from '../explain/edits.ts';
@@ -110,7 +109,7 @@ function problemsBySubject(facts: RunFacts, atMs: number): ReadonlyMap<string, r
     );
     const rankOf = ({ weight, toMs }: ObservationTotal) => weight + (toMs === undefined ? 0 : 1.5);
     lasting.sort((a, b) => rankOf(b) - rankOf(a));
-    return groupBy(lasting, ({ subject }) => subject);
+    return Map.groupBy(lasting, ({ subject }) => subject);
   });
 }
 

@@ -1,6 +1,5 @@
 /** Failed requests, slow requests and refused writes as symptoms. */
 
-import { groupBy } from '../../../protocol/multimap.ts';
 import { describeWrite, isWrite } from '../../../protocol/text/api-writes.ts';
 import type { LostPeriod } from '../../../story/outcome.ts';
 import { answerOf, describePeriod, type WhyAnswer } from '../answers.ts';
@@ -91,7 +90,7 @@ export function writeSymptoms(facts: RunFacts): Symptom[] {
       request.target.subresource !== 'eviction' &&
       (facts.api.acceptedMs.get(writeKeyOf(request)) ?? -Infinity) < request.atMs,
   );
-  return [...groupBy(lost, writeKeyOf)].map(([key, attempts]) => writeSymptom(facts, key, attempts));
+  return [...Map.groupBy(lost, writeKeyOf)].map(([key, attempts]) => writeSymptom(facts, key, attempts));
 }
 
 function writeSymptom(facts: RunFacts, key: string, attempts: readonly FailedApiRequest[]): Symptom {

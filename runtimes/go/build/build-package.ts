@@ -4,7 +4,6 @@ import { createHash } from 'node:crypto';
 import { closeSync, mkdtempSync, openSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { type BuiltFile, goCache } from '../../modules/program-cache.ts';
 import { meterLoops } from '../wasm/metering.ts';
@@ -144,7 +143,7 @@ function link(
     if (provideNames(packages, printed)) return link(go, packages, scratch, errors);
     const failed = packages.filter(({ ImportPath }) => {
       const part = parts.find((one) => one.startsWith(`# ${ImportPath}\n`));
-      return part && getOrCreate(errors, ImportPath, () => part);
+      return part && errors.getOrInsertComputed(ImportPath, () => part);
     });
     const stuck = failed.find((one) => !fallBack(one));
     if (failed.length > 0 && stuck === undefined) return link(go, packages, scratch, errors);

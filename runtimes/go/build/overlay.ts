@@ -4,7 +4,6 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { isInside } from '../../../engine/disk/folders.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { adapterMainOf, mainFolderOf, unneededFilesOf } from './adapter-main.ts';
 import { assertionListOf } from './assertions.ts';
 import { libraryEdits, librarySwaps, type SourceEdit } from './library-edits.ts';
@@ -70,7 +69,7 @@ export function writeOverlay(go: Toolchain, packages: readonly GoPackage[], scra
     if (Dir === undefined || (edit === undefined && String(filesOf(one)) === String(wasiFiles))) continue;
     const root =
       Module &&
-      getOrCreate(folders, Module.Path, () => {
+      folders.getOrInsertComputed(Module.Path, () => {
         const folder = folderOf(Module, one);
         if (edit !== undefined) editModule(overlay, folder, edit, Module);
         return folder;

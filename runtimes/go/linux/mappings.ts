@@ -4,7 +4,6 @@
  */
 
 import { bytesWithBlocks, changedPages, emptyFile, pageBytes, readPages } from '../../../protocol/files/pages.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { fail, waits } from '../../process/files/call-errors.ts';
 import type { FileMapping, KnownInode, OpenFile } from '../../process/files/file-state.ts';
 import type { FileTree } from '../../process/files/file-tree.ts';
@@ -150,7 +149,7 @@ export class Mappings {
   }
 
   #mark(mapping: FileMapping, start: number, size: number): void {
-    const pages = getOrCreate(this.#dirty, mapping, () => new Set<number>());
+    const pages = this.#dirty.getOrInsertComputed(mapping, () => new Set<number>());
     for (let page = Math.floor(start / pageBytes); page * pageBytes < start + size; page++) pages.add(page);
     this.#instance.use(mapping.address + start, size);
   }

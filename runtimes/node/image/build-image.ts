@@ -3,7 +3,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { basename, relative } from 'node:path';
 import { secretKinds } from '../../../engine/disk/output-kinds.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { hashOfContent, nodeCache } from '../../modules/program-cache.ts';
 import { type ImageEntry, type ImageFile, type ImageIndex, imageFolder, indexLengthBytes } from './image-format.ts';
@@ -89,7 +88,7 @@ function writeImage(layout: Layout, resolver: ImportResolver): { image: Buffer; 
   for (const [path, file] of files) {
     // A native add-on is never loaded.
     const content = path.endsWith('.node') ? Buffer.alloc(0) : readFileSync(file);
-    getOrCreate(hashes, partOf(path), () => []).push(path, hashOfContent(content));
+    hashes.getOrInsert(partOf(path), []).push(path, hashOfContent(content));
     const isSecret = secretKinds.some((kind) => kind.recognizes(content.toString('latin1', 0, 4096), file));
     if (isSecret && !layout.included.includes(path)) leftOut.push(path);
     else if (!typeScriptPattern.test(path)) writer.put(path, writer.add(content, (statSync(file).mode & 0o100) !== 0));

@@ -6,7 +6,6 @@ import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import type { Ignore } from 'ignore';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { isFile } from './imports.ts';
 
@@ -51,7 +50,7 @@ class GitFile implements IgnoreFile {
 
   #patternsIn(directory: string): Ignore {
     if (directory === '.') return this.#patterns;
-    return getOrCreate(this.#within, directory, () => {
+    return this.#within.getOrInsertComputed(directory, () => {
       const outer = this.#patternsIn(dirname(directory));
       if (!outer.ignores(`${directory}/`)) return outer;
       return gitPatterns()
@@ -180,7 +179,7 @@ export class IgnoreFiles {
   }
 
   #rulesIn(folder: string): Rules {
-    return getOrCreate(this.#rules, folder, () => {
+    return this.#rules.getOrInsertComputed(folder, () => {
       const isRepository = existsSync(join(folder, '.git'));
       const isInPackage = [...this.#packages].some((one) => wayFrom(one, folder) !== undefined);
       const isTop = (isRepository && !isInPackage) || folder === dirname(folder);

@@ -4,7 +4,6 @@ import { statSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import type * as Tsconfig from 'get-tsconfig';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 
 export const codePattern = /\.([cm]?[jt]s|[jt]sx)$/;
@@ -39,7 +38,7 @@ export class ImportResolver {
   }
 
   #settingsOf(file: string) {
-    return getOrCreate(this.#settings, dirname(file), () => {
+    return this.#settings.getOrInsertComputed(dirname(file), () => {
       const { getTsconfig, createPathsMatcher }: typeof Tsconfig = createRequire(import.meta.url)('get-tsconfig');
       try {
         const tsconfig = getTsconfig(dirname(file), 'tsconfig.json', this.#read as Map<string, never>);

@@ -12,7 +12,6 @@ import {
 } from '../../../protocol/files/changes.ts';
 import { isSizeOnly } from '../../../protocol/files/file-content.ts';
 import { bytesWithBlocks, emptyFile, pagesOf } from '../../../protocol/files/pages.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { withAuthority } from '../../api/authority.ts';
 import { reportLeftOut } from '../output.ts';
 import { ageOf, type KernelProcess } from '../process-state.ts';
@@ -58,7 +57,7 @@ export class FileTree {
   noteRead(path: string): void {
     const nowMs = ageOf(this.process);
     this.system.hasReadVolumes = true;
-    getOrCreate(this.state.reads, path, () => ({ firstMs: nowMs, lastMs: nowMs })).lastMs = nowMs;
+    this.state.reads.getOrInsertComputed(path, () => ({ firstMs: nowMs, lastMs: nowMs })).lastMs = nowMs;
   }
 
   mountOf(path: string) {
@@ -77,7 +76,7 @@ export class FileTree {
     if (given.endsWith('/') && status.type !== 'directory') fail('Not a directory');
     const { state } = this;
     const make = () => ({ number: ++state.inodeCount, path, isLinked: true, status, content: emptyFile });
-    const inode = getOrCreate(state.inodes, path, make);
+    const inode = state.inodes.getOrInsertComputed(path, make);
     const { volume, isReadOnly, type } = this.mountOf(path);
     if (status.type !== 'file' || volume !== undefined || !(isReadOnly || type === 'proc'))
       return this.#load(inode, status);

@@ -1,7 +1,5 @@
 /** The calls that only names suggest, where an image has its addresses built in or a Secret is not in the files. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { Clue } from './clue.ts';
 import type { ApplicationIndex, IndexedService, IndexedWorkload } from './parts.ts';
 import type { Roles } from './roles.ts';
@@ -17,17 +15,17 @@ export function guessedClues(
   const roleOf = ({ parts: [part] }: IndexedService) => roles.get(part as IndexedWorkload);
   const services = parts.mainServices;
   const stores = services.filter((service) => roleOf(service)?.role === 'store');
-  const pairs = groupBy(
+  const pairs = Map.groupBy(
     stores.flatMap((to) => [to, ...to.parts].map(({ words }) => ({ to, stem: stemOf(words) }))),
     ({ stem }) => stem,
   );
   const productOf = (service: IndexedService) =>
     roleOf(service)?.product?.names[0] ?? service.words.find((word) => telemetryProducts.split(' ').includes(word));
-  const byProduct = groupBy(services, productOf);
+  const byProduct = Map.groupBy(services, productOf);
   const meanings = new Map<string, VariableMeaning>();
-  const meaningOf = (name: string) => getOrCreate(meanings, name, () => meaningOfVariable(name));
-  const byKind = groupBy(stores, (service) => roleOf(service)?.product?.kind ?? 'database');
-  const byCaller = groupBy(known, ({ from }) => from);
+  const meaningOf = (name: string) => meanings.getOrInsertComputed(name, () => meaningOfVariable(name));
+  const byKind = Map.groupBy(stores, (service) => roleOf(service)?.product?.kind ?? 'database');
+  const byCaller = Map.groupBy(known, ({ from }) => from);
   return parts.workloads.flatMap((from): Clue[] => {
     if (!['server', 'worker'].includes(roles.get(from)?.role ?? '')) return [];
     const called = (byCaller.get(from) ?? []).map(({ to }) => to);

@@ -1,7 +1,6 @@
 /** Learns an application from its manifests, Compose files and telemetry, and applies the team's corrections. */
 
 import { withoutVersion } from '../../../protocol/image-reference.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { joinNames } from '../../../protocol/text/lists.ts';
 import type { Application, AppWorkload, Entry, ManifestName, ServiceCall, WrongAddress } from '../application.ts';
@@ -37,7 +36,7 @@ export function learnApplication(sources: ApplicationSources): LearntApplication
   const parts = new ApplicationIndex(sources.manifests);
   const team = new Corrections(sources, parts, notes);
   const ownRoles = team.correctRoles(rolesOf(parts));
-  const inCompose = groupBy(
+  const inCompose = Map.groupBy(
     compose.flatMap((one) => (matchCompose(one, parts)?.parts ?? []).map((part) => ({ part, ...one }))),
     ({ part }) => part,
   );
@@ -123,7 +122,7 @@ function rolesOf({ workloads }: ApplicationIndex): Roles {
 
 /** Keeps one entry for the same workloads, and one more if Services lead to single pods of them. */
 function distinct(entries: readonly EntryClue[]): EntryClue[] {
-  const groups = groupBy(entries, ({ to }) => [to.pods !== undefined, ...to.parts.map(({ name }) => name)].join());
+  const groups = Map.groupBy(entries, ({ to }) => [to.pods !== undefined, ...to.parts.map(({ name }) => name)].join());
   return [...groups.values()].map(([first]) => first as EntryClue);
 }
 
@@ -158,7 +157,7 @@ function entryOf(clue: EntryClue, routes: readonly RouteBackend[], { visits }: M
   const { to, port } = clue;
   const own = visits.filter((visit) => visit.to.parts.some((part) => to.parts.includes(part))).map(({ call }) => call);
   // Several files may have measured the same requests.
-  const rate = Math.max(0, ...[...groupBy(own, ({ file }) => file).values()].map((calls) => sumOf(calls) ?? 0));
+  const rate = Math.max(0, ...[...Map.groupBy(own, ({ file }) => file).values()].map((calls) => sumOf(calls) ?? 0));
   const balancer = findPodBalancer(to, routes);
   return {
     service: to.name,

@@ -2,9 +2,7 @@
 
 import { ownField } from '../../../protocol/copy-object.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { InventoryContainer } from '../../../protocol/model-scope.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { KubernetesObject, LabelSelector, NetworkPolicy } from '../../../protocol/objects.ts';
 import { joinNames } from '../../../protocol/text/lists.ts';
 import type { Address, NamedHost } from '../../assumptions/named-hosts.ts';
@@ -47,12 +45,12 @@ export function addressClues(parts: ApplicationIndex, roles: Roles, notes: strin
           const meant = isTelling ? findMistyped(host, parts) : undefined;
           if (meant !== undefined) noteWrong(meant, host);
           const entry = `${isSecret ? 'an address in a Secret' : host} (${from.name}, ${ruleOf(named)})`;
-          if (need !== 'telemetry') getOrCreate(unmatched, isSecret ? entry : host, () => entry);
+          if (need !== 'telemetry') unmatched.getOrInsertComputed(isSecret ? entry : host, () => entry);
           continue;
         }
         const holder = place === 'env' ? undefined : named.holder;
         const create = (): AddressList => ({ reader: from, holder, services: new Set(), clues: [] });
-        const list = getOrCreate(own, place === 'file' ? source : (holder ?? place), create);
+        const list = own.getOrInsertComputed(place === 'file' ? source : (holder ?? place), create);
         list.services.add(to);
         if (to.parts.includes(from)) continue;
         const port = named.port ?? (Number(ownField(variables, source.replace(/HOST(NAME)?$/, 'PORT'))) || undefined);
@@ -79,7 +77,7 @@ export function addressClues(parts: ApplicationIndex, roles: Roles, notes: strin
     notes.push(
       `No Service with pods matches these addresses, so calls to them are not simulated: ${joinNames([...unmatched.values()])}.`,
     );
-  const byContent = groupBy(lists, ({ services }) =>
+  const byContent = Map.groupBy(lists, ({ services }) =>
     [...services]
       .map(({ name }) => name)
       .sort()
@@ -87,7 +85,7 @@ export function addressClues(parts: ApplicationIndex, roles: Roles, notes: strin
   );
   return [...byContent.values()].flatMap((equal) => {
     if (isDirectory(equal)) return weighShared(equal, roles);
-    const byHolder = groupBy(equal, (list) => list.holder ?? list);
+    const byHolder = Map.groupBy(equal, (list) => list.holder ?? list);
     return [...byHolder.values()].flatMap((shared) => weighShared(shared, roles));
   });
 }
@@ -166,7 +164,7 @@ function weighShared(lists: readonly AddressList[], roles: Roles): readonly Clue
   const roleOf = ({ parts: [part] }: IndexedService) => roles.get(part as IndexedWorkload);
   const isFront = (words: readonly string[]) => isGateway(words) || isFrontEnd(words);
   const fronts = readers.filter((part) => isFront(part.words) && roles.get(part)?.role === 'server');
-  const products = groupBy(lists[0]?.services ?? [], (service) => roleOf(service)?.product);
+  const products = Map.groupBy(lists[0]?.services ?? [], (service) => roleOf(service)?.product);
   const isMere = isDirectory(lists);
   return clues.flatMap((clue): Clue[] => {
     const { from, to } = clue;
@@ -189,7 +187,7 @@ const selectedMax = 3;
 /** Returns the calls that NetworkPolicies allow between workloads that they single out by their labels. */
 export function policyClues(parts: ApplicationIndex): Clue[] {
   const namespaceOf = ({ manifest }: IndexedWorkload) => manifest.object.metadata.namespace;
-  const byNamespace = groupBy(parts.workloads, namespaceOf);
+  const byNamespace = Map.groupBy(parts.workloads, namespaceOf);
   const select = (labels: LabelSelector | undefined, among: readonly IndexedWorkload[] = []) => {
     const selector = selectorFromLabelSelector(labels);
     if (selector.requirements.length === 0) return [];

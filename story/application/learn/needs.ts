@@ -1,6 +1,5 @@
 /** Decides what calls mean for visitors: which are needed, which are assumed, and where a cycle is cut. */
 
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { ServiceCall } from '../application.ts';
 import type { Clue } from './clue.ts';
 import { type ApplicationIndex, type IndexedService, type IndexedWorkload, isOnlyMonitored } from './parts.ts';
@@ -14,7 +13,7 @@ export function refineRoles(
   entries: readonly IndexedService[],
   consumers: ReadonlySet<IndexedWorkload>,
 ): Roles {
-  const incoming = groupBy(
+  const incoming = Map.groupBy(
     clues.flatMap(({ from, to }) => to.parts.map((part) => ({ from, part }))),
     ({ part }) => part,
   );
@@ -80,7 +79,7 @@ export function assumedClues(
   entries: readonly IndexedService[],
 ): Clue[] {
   const roleOf = (part: IndexedWorkload) => roles.get(part)?.role;
-  const byCaller = groupBy(clues, ({ from }) => from);
+  const byCaller = Map.groupBy(clues, ({ from }) => from);
   const reach = (starts: readonly IndexedWorkload[], reached = new Set<IndexedWorkload>()) => {
     const queue = starts.filter((part) => !reached.has(part));
     for (const part of queue) {
@@ -123,7 +122,7 @@ export function callsClosingCycles(
 ): Set<ServiceCall> {
   // Surer calls are followed first, so that a cycle is more likely cut at an uncertain one.
   const sorted = calls.filter(isOnWay).sort((a, b) => Number(a.need !== 'required') - Number(b.need !== 'required'));
-  const byCaller = groupBy(sorted, ({ from }) => from);
+  const byCaller = Map.groupBy(sorted, ({ from }) => from);
   const closing = new Set<ServiceCall>();
   const waiting = new Set<string>();
   const done = new Set<string>();

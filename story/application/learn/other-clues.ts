@@ -1,7 +1,6 @@
 /** The calls that Compose files and telemetry show. */
 
 import { withoutVersion } from '../../../protocol/image-reference.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import { joinNames } from '../../../protocol/text/lists.ts';
 import { addressesIn } from '../../assumptions/named-hosts.ts';
 import type { Clue } from './clue.ts';
@@ -92,7 +91,7 @@ export function measure(
 ): Measurements {
   const found: Measurements = { clues: [], visits: [], consumers: new Set() };
   const unmatched = new Set<string>();
-  const byCaller = groupBy(known, ({ from }) => from);
+  const byCaller = Map.groupBy(known, ({ from }) => from);
   for (const call of calls) {
     const { from, to, connection, protocol, rate, format, file } = call;
     const caller = parts.match(from);
@@ -129,7 +128,7 @@ export function measure(
   }
   if (unmatched.size > 0) notes.push(`These names in the telemetry match no workload: ${joinNames([...unmatched])}.`);
   // Several names may stand for one Service, such as the versions of a workload.
-  const sums = groupBy(
+  const sums = Map.groupBy(
     found.clues,
     ({ from, to, rule, locate }) => `${from.name} ${to.name} ${rule} ${locate?.().file}`,
   );

@@ -5,7 +5,6 @@ import { withoutVersion } from '../../../protocol/image-reference.ts';
 import { istioRoleOf } from '../../../protocol/istio.ts';
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import { type InventoryContainer, titleOf } from '../../../protocol/model-scope.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { KubernetesObject, Service, ServicePort } from '../../../protocol/objects.ts';
 import { Inventory } from '../../assumptions/inventory.ts';
 import { Configuration } from '../../assumptions/named-hosts.ts';
@@ -63,7 +62,7 @@ export class ApplicationIndex {
     this.configuration = new Configuration(inventory);
     this.#index = new ServiceIndex(inventory);
     const own = inventory.containers.filter(({ container }) => (istioRoleOf(container) ?? 'router') === 'router');
-    const containers = groupBy(own, ({ owner, pod }) => `${pod.metadata.namespace} ${owner}`);
+    const containers = Map.groupBy(own, ({ owner, pod }) => `${pod.metadata.namespace} ${owner}`);
     const containersOf = ({ object }: SourceManifest) =>
       containers.get(`${object.metadata.namespace} ${titleOf(object)}`) ?? [];
     const found = this.manifests.filter((one) => workloadKinds.includes(one.kind.kind) && containersOf(one).length > 0);
@@ -77,7 +76,7 @@ export class ApplicationIndex {
     const selections = this.#index.all.flatMap((service) =>
       containersBehind(service).map((container) => ({ service, container })),
     );
-    const selecting = groupBy(selections, ({ container }) => container);
+    const selecting = Map.groupBy(selections, ({ container }) => container);
     const nameOf = uniqueNames(found.map(({ object }) => object));
     this.workloads = found.map((manifest) => {
       const all = containersOf(manifest);
@@ -218,12 +217,12 @@ function aliasesOf(workloads: readonly IndexedWorkload[]) {
       ),
     );
     const named = all.filter(({ key }) => key !== '');
-    return groupBy(named, ({ key }) => key);
+    return Map.groupBy(named, ({ key }) => key);
   });
 }
 
 function uniqueNames(objects: readonly KubernetesObject[]): (object: KubernetesObject) => string {
-  const byName = groupBy(objects, ({ metadata }) => metadata.name);
+  const byName = Map.groupBy(objects, ({ metadata }) => metadata.name);
   return (object) => {
     const { name, namespace } = object.metadata;
     const others = (byName.get(name) ?? []).filter((other) => other !== object);
@@ -235,7 +234,7 @@ function uniqueNames(objects: readonly KubernetesObject[]): (object: KubernetesO
 
 /** Returns the words that most names begin with, such as the name of a Helm release. */
 function commonWords(names: readonly (readonly string[])[], before: string[] = []): string[] {
-  const groups = groupBy(names, (words) =>
+  const groups = Map.groupBy(names, (words) =>
     withoutPrefix(words, before) !== words || !before.length ? words[before.length] : undefined,
   );
   for (const [word, group] of groups)

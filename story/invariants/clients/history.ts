@@ -7,7 +7,6 @@ import {
   type Contradiction,
   dataKinds,
 } from '../../../protocol/client-history.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import {
   type HistoryCall,
   isAcknowledged,
@@ -77,7 +76,7 @@ export function invoke(
 function addWrite({ writes, deletes, watched }: ClientHistory, write: Write): void {
   writes.set(write.value, write);
   watched.unseen.add(write);
-  if (isDelete(write)) getOrCreate(deletes, write.key, (): Write[] => []).push(write);
+  if (isDelete(write)) deletes.getOrInsert(write.key, []).push(write);
 }
 
 /** Returns the place whose state a read may still return. That of a stale read lies between two events. */
@@ -146,5 +145,5 @@ export function findMissed(history: ClientHistory, read: Read, before: number): 
 }
 
 function registerOf({ registers }: ClientHistory, { key }: HistoryCall): Register {
-  return getOrCreate(registers, key, emptyRegister);
+  return registers.getOrInsertComputed(key, emptyRegister);
 }

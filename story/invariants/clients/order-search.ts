@@ -4,8 +4,6 @@
  * read of nothing stands for.
  */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
-
 /** Something that happens at one moment between two places of the history. */
 export interface OrderedOperation {
   /** A `delivery` shows that the event with the index `value` has happened. */
@@ -60,7 +58,7 @@ export function searchOrder<Op extends OrderedOperation>(problem: OrderProblem<O
       return { is: 'wrong', open: furthest.open.map((i) => operations[i] as Op), logged: furthest.logged };
     if (point.open.length === 0) return { is: 'right' };
     // To have spent more deletes on the way to the same state opens no new ways.
-    const before = getOrCreate(seen, search.nameOf(point), () => []);
+    const before = seen.getOrInsert(search.nameOf(point), []);
     if (before.some((spent) => Object.entries(spent).every(([key, count]) => count <= (point.spent[key] ?? 0))))
       continue;
     before.push(point.spent);

@@ -4,7 +4,6 @@
  */
 
 import type { Contradiction } from '../../../protocol/client-history.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import { type Delivery, isAcknowledged, isDelete, type Read, type Write } from './calls.ts';
 import { anomalies, explainWatch } from './contradictions.ts';
 import type { ClientHistory } from './history.ts';
@@ -54,7 +53,7 @@ function judgeWith(
   const problems =
     whole.events.length > 0
       ? [whole]
-      : [...groupBy(whole.operations, ({ key }) => key)].map(([key, operations]) => ({
+      : [...Map.groupBy(whole.operations, ({ key }) => key)].map(([key, operations]) => ({
           operations,
           events: [],
           unknownDeletes: new Map([[key, whole.unknownDeletes.get(key) ?? []]]),

@@ -1,7 +1,6 @@
 /** The API objects as etcd stores them, updated with every write. */
 
 import { collectionPrefix, resourceOfKey } from '../../../protocol/kubernetes/storage/storage-keys.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { KeyValue } from '../../../protocol/messages/etcd.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 
@@ -45,7 +44,7 @@ export class StoredObjects {
 
   /** Applies a write of an object. */
   applyWrite({ resource, key, now }: ObjectWrite): void {
-    const objects = getOrCreate(this.byResource, resource, () => new Map());
+    const objects = this.byResource.getOrInsertComputed(resource, () => new Map());
     if (now === undefined) objects.delete(key);
     else objects.set(key, now);
   }

@@ -4,7 +4,6 @@
  */
 
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ObjectChanged, ObjectWatch } from '../../../protocol/messages/api.ts';
 import type { Pod } from '../../../protocol/objects.ts';
@@ -110,7 +109,7 @@ class WrittenChanges {
 
   /** Adds the next write. */
   add(write: ObjectWrite): void {
-    const writes = getOrCreate(this.byResource, write.resource, () => []);
+    const writes = this.byResource.getOrInsert(write.resource, []);
     this.#addToNode(write);
     if (writes.push(write) <= 2 * keptMin) return;
     writes.splice(0, keptMin);
@@ -121,11 +120,10 @@ class WrittenChanges {
   #addToNode(write: ObjectWrite): void {
     const { resource, now, before } = write;
     if (resource !== 'nodes' && resource !== 'pods') return;
-    const byNode = getOrCreate(this.byNode, resource, () => new Map<string, ObjectWrite[]>());
+    const byNode = this.byNode.getOrInsertComputed(resource, () => new Map<string, ObjectWrite[]>());
     const nodeOf = (object: typeof now) =>
       resource === 'nodes' ? object?.metadata.name : (object as Pod | undefined)?.spec.nodeName;
-    for (const node of new Set([nodeOf(before), nodeOf(now)]))
-      if (node) getOrCreate(byNode, node, () => []).push(write);
+    for (const node of new Set([nodeOf(before), nodeOf(now)])) if (node) byNode.getOrInsert(node, []).push(write);
   }
 
   /** Returns the first write before a revision that a watch was not told, and whose old or new object it selects. */

@@ -4,7 +4,6 @@
  */
 
 import type { CallTarget } from '../../../protocol/client-events.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Period } from './periods.ts';
 import { Roles } from './roles.ts';
 
@@ -65,9 +64,9 @@ export class CallTable {
 
   add(attempt: Attempt, isFaultFree: boolean): void {
     const { name, key, server, problem, lag } = attempt;
-    const rows = getOrCreate(this.rows, name, () => new Map<string, Row>());
-    const row = getOrCreate(rows, server, (): Row => ({ cells: new Map() }));
-    const cell = getOrCreate(row.cells, key, (): Cell => ({}));
+    const rows = this.rows.getOrInsertComputed(name, () => new Map<string, Row>());
+    const row = rows.getOrInsertComputed(server, (): Row => ({ cells: new Map() }));
+    const cell = row.cells.getOrInsertComputed(key, (): Cell => ({}));
     this.attempts.push(attempt);
     this.hasHadFault ||= !isFaultFree;
     if (problem !== undefined) {

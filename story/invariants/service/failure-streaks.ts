@@ -1,6 +1,5 @@
 /** Finds the periods in which calls kept failing: all writes, one kind of call, or one of its keys; at one server, or at all. */
 
-import { groupBy } from '../../../protocol/multimap.ts';
 import { type Attempt, isDataCall } from './call-table.ts';
 import { startMsMax } from './healthy-core.ts';
 import { lengthOf, longer, type Period } from './periods.ts';
@@ -37,10 +36,10 @@ export function findWriteWaits(attempts: readonly Attempt[]): Streak[] {
  * fault, so it only has to work in the end.
  */
 export function findCallStreaks(attempts: readonly Attempt[], firstFaultMs: number, leastMs: number): Streak[] {
-  const byName = groupBy(attempts, ({ name }) => name);
+  const byName = Map.groupBy(attempts, ({ name }) => name);
   byName.delete('maintain');
   return [...byName].flatMap(([name, all]) => {
-    const byServer = groupBy(all, ({ server }) => server);
+    const byServer = Map.groupBy(all, ({ server }) => server);
     const places: [Scope, Attempt[]][] = [[{ name }, all]];
     if (byServer.size > 1) for (const [server, some] of byServer) places.push([{ name, server }, some]);
     return places.flatMap(([scope, some]) => {
@@ -50,7 +49,7 @@ export function findCallStreaks(attempts: readonly Attempt[], firstFaultMs: numb
       );
       const startMs =
         served !== undefined && served.untilMs < firstFaultMs ? Math.min(startOf(some), firstFaultMs) : startOf(some);
-      const ofKeys = [...groupBy(some, ({ key }) => key)].flatMap(([key, few]) =>
+      const ofKeys = [...Map.groupBy(some, ({ key }) => key)].flatMap(([key, few]) =>
         key === '' ? [] : streaksOf({ ...scope, key }, few, startMs),
       );
       return [...streaksOf(scope, some, startMs), ...ofKeys].filter((streak) => lengthOf(streak) > leastMs);
@@ -107,7 +106,7 @@ export function longestChainOf(attempts: readonly Attempt[]): Period | undefined
 export function isBadLuck(attempts: readonly Attempt[], { scope, failures, fromMs, untilMs }: Streak): boolean {
   const isNear = (one: Attempt) =>
     !one.isUnmade && one.fromMs >= fromMs && one.untilMs <= untilMs && (scope.server ?? one.server) === one.server;
-  const cells = groupBy(attempts.filter(isNear), ({ name, key, server }) => `${name} ${key} ${server}`);
+  const cells = Map.groupBy(attempts.filter(isNear), ({ name, key, server }) => `${name} ${key} ${server}`);
   const others = [...cells.values()].filter((all) => all.some(({ problem }) => problem === undefined)).flat();
   const failingShare = others.filter(({ problem }) => problem !== undefined).length / Math.max(1, others.length);
   return failingShare ** failures.filter(isNear).length > chanceMax;

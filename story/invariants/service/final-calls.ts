@@ -5,7 +5,6 @@
 
 import type { CallTarget } from '../../../protocol/client-events.ts';
 import { type ClientSetup, dataKinds, keysOf } from '../../../protocol/client-history.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import { listWords } from '../../../protocol/text/lists.ts';
 import { formatLength } from '../../../protocol/text/text-output.ts';
 import { type Attempt, type CallTable, isDataCall, replayName } from './call-table.ts';
@@ -130,7 +129,7 @@ export class FinalCalls {
       this.setup.servers.some((server) => duties.isShared({ name, server }));
     const unserved = this.#findUnserved(context);
     const refused = unserved.filter((one) => one.last !== undefined && isServedByOthers(one));
-    const caveats = [...groupBy(refused, ({ server }) => server)].map(([server, all]) => {
+    const caveats = [...Map.groupBy(refused, ({ server }) => server)].map(([server, all]) => {
       const { name, last } = all[0] as Missing;
       const call = this.#describeCalls(unserved.filter((one) => one.server === server && one.name === name));
       const why = context.isDamaged(server) ? 'Its files were damaged' : 'It was not seen to serve that without faults';

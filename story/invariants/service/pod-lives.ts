@@ -7,7 +7,6 @@ import type { RegistryImage } from '../../../protocol/container-program.ts';
 import { conditionOf, isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import { matchesLabels, selectorFromLabels } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Pod, Service } from '../../../protocol/objects.ts';
 import { podOf, unescapeToken } from '../../../protocol/subjects.ts';
 import type { FaultEnd } from '../../play/fault-record.ts';
@@ -70,7 +69,7 @@ export class PodLives {
 
   handlePod(pod: Pod, isGone: boolean, nowMs: number): void {
     const { name, uid = '', deletionTimestamp } = pod.metadata;
-    const life = getOrCreate(this.byUid, uid, () => {
+    const life = this.byUid.getOrInsertComputed(uid, () => {
       const party = newParty(name, uid, '', nowMs);
       const created = { party, pod, running: new Set<string>(), changedMs: -never, unreadySinceMs: nowMs };
       this.byName.set(fullNameOf(pod), created);
@@ -130,7 +129,7 @@ export class PodLives {
 
   /** A member with a new volume takes part only once the adapter has replaced it. */
   handleReplacing(server: string, nowMs: number): void {
-    getOrCreate(this.replacingSinceMs, server, () => nowMs);
+    this.replacingSinceMs.getOrInsertComputed(server, () => nowMs);
   }
 
   handleReplaced(server: string, untilMs: number, caller: string): void {

@@ -4,7 +4,6 @@ import { addVersion, emptyMvcc, type Mvcc } from '../../../actors/control-plane/
 import type { Measurements } from '../../../actors/outside/traffic/measurements.ts';
 import type { SpawnedActor } from '../../../engine/core/recorder.ts';
 import type { StateValue } from '../../../engine/statechart/chart.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { CauseCounts } from '../../play/causes/cause-counts.ts';
 import type { HostDescription, HostEvent } from '../story-protocol.ts';
 import type { LaggedFlow } from './host-lags.ts';
@@ -69,7 +68,7 @@ export class ClusterMirror {
 
   /** Returns the store of an etcd member. Its history begins with the story. */
   storeOf(member: string): Mvcc {
-    return getOrCreate(this.#stores, member, () => {
+    return this.#stores.getOrInsertComputed(member, () => {
       const { revision, versions } = this.#base;
       const store = { ...emptyMvcc(), revision, compactRevision: revision };
       for (const version of versions) addVersion(store, version, 0);
@@ -79,7 +78,7 @@ export class ClusterMirror {
 
   /** Returns the state of a generator of traffic. */
   flowOf(address: string): MirroredFlow {
-    return getOrCreate(this.#flows, address, () => ({
+    return this.#flows.getOrInsertComputed(address, () => ({
       measurements: { seconds: [], late: [], byServer: {} },
       pending: new Map(),
       pauses: [],

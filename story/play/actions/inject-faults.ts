@@ -13,7 +13,6 @@ import { type FaultKind, faultCatalog, formOf } from '../../../faults/kinds/faul
 import { localHost, localInventory } from '../../../faults/make-inventory.ts';
 import { findByAnyName, groupResource } from '../../../protocol/kubernetes/resources.ts';
 import type { CloudPart, ZonePart } from '../../../protocol/messages/cloud.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import { podOf } from '../../../protocol/subjects.ts';
 import type { StoryActions } from '../../format/step.ts';
 import type { MessageSelector, Target } from '../../format/target.ts';
@@ -102,7 +101,7 @@ const resolvers: {
 
 /** Joins the containers of each pod into one target. Healing one of them heals the pod. */
 function wholePodsOf(containers: readonly NamedTarget[]): ResolvedAim[] {
-  const byPod = groupBy(containers, ({ target }) => podOf((target as PodTarget).addresses?.[0] ?? '') ?? '');
+  const byPod = Map.groupBy(containers, ({ target }) => podOf((target as PodTarget).addresses?.[0] ?? '') ?? '');
   return [...byPod].map(([address, all]) => {
     const { pod, namespace } = (all[0] as NamedTarget).target as PodTarget;
     return {

@@ -3,7 +3,6 @@
 import { addonAt } from '../../../cluster/addons/addon-at.ts';
 import type { LogLevel } from '../../../protocol/actor.ts';
 import { findResource, groupResource, resourceKinds } from '../../../protocol/kubernetes/resources.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import { type LoggedRefusal, refusalMessage, toleratedMessage } from '../../../protocol/rest/logged-refusal.ts';
 import { isComponent, podOf } from '../../../protocol/subjects.ts';
 import { formatTimes } from '../../../protocol/text/counts.ts';
@@ -71,7 +70,9 @@ export class StuckClients {
       return count >= countMin && lastMs > (changedMs ?? Number.NEGATIVE_INFINITY) + cacheLagMs;
     });
     return [
-      ...[...groupBy(lasting, ({ client, isForbidden }) => `${client} ${isForbidden}`).values()].map(describeRefusals),
+      ...[...Map.groupBy(lasting, ({ client, isForbidden }) => `${client} ${isForbidden}`).values()].map(
+        describeRefusals,
+      ),
       ...[...this.errors].map(([addon, counts]) => describeErrors(addon, counts)),
     ];
   }

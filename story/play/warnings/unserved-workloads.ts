@@ -4,7 +4,6 @@ import { findEntry } from '../../../actors/outside/registry/catalogue.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { summarizePod } from '../../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
-import { groupBy } from '../../../protocol/multimap.ts';
 import type { DaemonSet, Deployment, KubernetesObject, Pod } from '../../../protocol/objects.ts';
 import { withoutPreemption } from '../../../protocol/reasons/scheduling-reason.ts';
 import { plural } from '../../../protocol/text/counts.ts';
@@ -34,7 +33,7 @@ export function findUnserved(context: EndOfRun, histories: WorkloadHistories): R
   const unserved = [...withPods(context, histories), ...withoutPods(context, all)].filter(
     (workload) => !conditions.some((condition) => expectsFailure(condition, workload, all)),
   );
-  return [...groupBy(unserved, ({ reason }) => reason)].map(([reason, alike]) => {
+  return [...Map.groupBy(unserved, ({ reason }) => reason)].map(([reason, alike]) => {
     const titles = [...new Set(alike.map(({ title }) => title))];
     const names = titles.slice(0, namedMax).join(', ');
     const more = titles.length > namedMax ? ` and ${titles.length - namedMax} more` : '';
@@ -57,7 +56,7 @@ function isDescribedToFail({ pods }: UnservedWorkload, { cluster }: Story): bool
 
 function withPods({ view, engine }: EndOfRun, histories: WorkloadHistories): UnservedWorkload[] {
   const nowMs = engine.now();
-  return [...groupBy(view.pods, ({ metadata }) => histories.ofPod(metadata.uid))].flatMap(([history, all]) => {
+  return [...Map.groupBy(view.pods, ({ metadata }) => histories.ofPod(metadata.uid))].flatMap(([history, all]) => {
     if (history === undefined || history.hasServed || all.some((pod) => isServing(pod, nowMs))) return [];
     const pods = all.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
     // A story may end right after it has created something.

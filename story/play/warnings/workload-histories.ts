@@ -3,7 +3,6 @@
 import { conditionOf, isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { summarizePod } from '../../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { type ContainerExit, newExitsOf } from '../../timeline/container-exits.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -48,7 +47,7 @@ export class WorkloadHistories {
       this.byKey.delete(`${pod.metadata.namespace} Pod/${pod.metadata.name}`);
       this.byPod.delete(pod.metadata.uid ?? '');
     }
-    const history = getOrCreate(this.byPod, pod.metadata.uid ?? '', () => this.#historyOf(view, pod));
+    const history = this.byPod.getOrInsertComputed(pod.metadata.uid ?? '', () => this.#historyOf(view, pod));
     const exits = newExitsOf(now, before);
     const wasReady = before !== undefined && isReady(before);
     const isLost = wasReady && (now === undefined || now.metadata.deletionTimestamp !== undefined || !isReady(now));
@@ -72,7 +71,7 @@ export class WorkloadHistories {
     const between = view.find(direct.kind === 'Job' ? 'jobs.batch' : 'replicasets.apps', namespace, direct.name);
     const owner = (between?.kind === direct.kind && (controllerOf(between) ?? deploymentOf(between))) || direct;
     const title = `${owner.kind}/${owner.name}`;
-    return getOrCreate(this.byKey, `${namespace} ${title}`, () => ({
+    return this.byKey.getOrInsertComputed(`${namespace} ${title}`, () => ({
       title,
       namespace,
       hasServed: false,

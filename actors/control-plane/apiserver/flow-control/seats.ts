@@ -10,7 +10,6 @@
  */
 
 import { systemMasters } from '../../../../protocol/kubernetes/authorization/users.ts';
-import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { deadlineOf, removeDeadline } from '../../../client-go/deadline-heap.ts';
 import { schedule } from '../deadlines.ts';
 import type { AuthorizedUser, InFlightRequest } from '../request/in-flight-request.ts';
@@ -146,7 +145,7 @@ function deadlineKey(id: number): string {
 }
 
 function useOf({ levels }: SeatUse, level: string): LevelUse {
-  return getOrCreate(levels, level, () => ({ inUse: 0, queues: new Map() }));
+  return levels.getOrInsertComputed(level, () => ({ inUse: 0, queues: new Map() }));
 }
 
 /**

@@ -3,7 +3,6 @@
  * reaches each client in one piece. No event is left out, and the first one after a quiet time does not wait.
  */
 
-import { getOrCreate } from '../../../../protocol/memoize.ts';
 import type { ObjectChanged } from '../../../../protocol/messages/api.ts';
 import { schedule } from '../deadlines.ts';
 import type { ApiServerSelf } from '../state.ts';
@@ -41,7 +40,7 @@ export function sendBatch(self: ApiServerSelf, { watchers: { batch } }: WatchCac
   for (const watcher of watchers) {
     const isUsual = watcher.frozen === undefined && knownRevision(watcher) < first.revision;
     const bodies = isUsual
-      ? getOrCreate(shared, watcher.batchKey, () => joinUpdates(eventsFor(watcher, events)))
+      ? shared.getOrInsertComputed(watcher.batchKey, () => joinUpdates(eventsFor(watcher, events)))
       : eventsFor(watcher, events);
     sendAll(self, watcher, bodies);
   }

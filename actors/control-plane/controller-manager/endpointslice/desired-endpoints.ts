@@ -2,7 +2,7 @@
 
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import { isReady } from '../../../../protocol/kubernetes/conditions.ts';
-import { getOrCreate, memoizeItems } from '../../../../protocol/memoize.ts';
+import { memoizeItems } from '../../../../protocol/memoize.ts';
 import type { Endpoint, EndpointPort, Node, Pod, Service } from '../../../../protocol/objects.ts';
 import type { Store } from '../../../client-go/store.ts';
 import { targetPortOf } from '../endpoint/target-port.ts';
@@ -46,7 +46,7 @@ export function desiredEndpoints(
   for (const member of membersOf(service, pods)) {
     if (member === undefined) continue;
     const { pod, nodeName, key, ports } = member;
-    const group = getOrCreate(groups, key, () => ({ ports, endpoints: new Map() }));
+    const group = groups.getOrInsertComputed(key, () => ({ ports, endpoints: new Map() }));
     const node = nodes.objects.get(nodeName);
     // A pod can outlive its Node object. The sync is tried again until the pod is gone too.
     if (node === undefined && service.spec.publishNotReadyAddresses !== true) {

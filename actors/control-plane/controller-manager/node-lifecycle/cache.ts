@@ -2,7 +2,6 @@
 
 import { alsoRenewsAnnotation, renewedNodes } from '../../../../protocol/hollow-nodes.ts';
 import { objectKey } from '../../../../protocol/kubernetes/meta.ts';
-import { getOrCreate } from '../../../../protocol/memoize.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { Lease, Node, Pod } from '../../../../protocol/objects.ts';
 import { applyChange, byIndex, type Indexers, makeStore, type Store } from '../../../client-go/store.ts';
@@ -105,7 +104,7 @@ export function podsOn({ pods }: NodeCache, node: string): Iterable<Pod> {
 export function zoneFor(self: NodeController, node: Node): EvictionZone {
   const { known, input } = self.state;
   const name = zoneOf(node);
-  return getOrCreate(known.zones, name, () => makeZone(configOf(input, flags)['node-eviction-rate']));
+  return known.zones.getOrInsertComputed(name, () => makeZone(configOf(input, flags)['node-eviction-rate']));
 }
 
 /** Records an event about a node. */

@@ -12,7 +12,6 @@ import type { HorizontalPodAutoscaler } from '../../../../protocol/kubernetes/ki
 import { splitKey } from '../../../../protocol/kubernetes/meta.ts';
 import { groupResource } from '../../../../protocol/kubernetes/resources.ts';
 import { matchesLabels, parseSelector } from '../../../../protocol/kubernetes/selectors/label-selectors.ts';
-import { getOrCreate } from '../../../../protocol/memoize.ts';
 import type { Status } from '../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../protocol/time.ts';
 import { byIndex } from '../../../client-go/store.ts';
@@ -195,7 +194,7 @@ function sizeOf({ spec }: Scale): number {
 
 /** Returns the recent proposals and changes of an autoscaler. */
 function pastOf({ state: { known } }: AutoscalerSelf, key: string): AutoscalerHistory {
-  return getOrCreate(known.past, key, () => ({ proposals: [], growth: [], shrinkage: [] }));
+  return known.past.getOrInsertComputed(key, () => ({ proposals: [], growth: [], shrinkage: [] }));
 }
 
 function recordEvent(

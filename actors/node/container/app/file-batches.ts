@@ -1,7 +1,6 @@
 /** The changes of a program that has system calls for files. Those of one step go to each volume as one batch. */
 
 import { type FileChange, isSync } from '../../../../protocol/files/changes.ts';
-import { getOrCreate } from '../../../../protocol/memoize.ts';
 import type { VolumeWrite } from '../../../../protocol/messages/container.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { systemCall } from '../system-call.ts';
@@ -27,7 +26,7 @@ export function sendChanges(
         ? { ...change, path, to: volumePathOf(config, change.to)?.path ?? '' }
         : { ...change, path };
     const start = () => ({ changes: [], isCached: isOnNodeDisk(config, change.path, volume) });
-    getOrCreate(batches, volume, start).changes.push(inVolume);
+    batches.getOrInsertComputed(volume, start).changes.push(inVolume);
   }
   files.unconfirmed ??= new Set();
   files.lastBatches ??= new Map();

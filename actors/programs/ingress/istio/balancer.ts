@@ -1,6 +1,5 @@
 /** How Istio's proxies choose a pod: by the DestinationRule of its Service, and by the requests that each pod has. */
 
-import { getOrCreate } from '../../../../protocol/memoize.ts';
 import type { SocketAddress } from '../../../../protocol/messages/network.ts';
 import { endpointsOf } from '../backends.ts';
 import { objectsOf } from '../ingress-state.ts';
@@ -38,8 +37,8 @@ export function pickHost(
   const all = endpointsOf(ingress, backend, backend.subset ? isInSubset : undefined);
   const key = keyOf(backend);
   ingress.hosts ??= new Map();
-  const hosts = getOrCreate(ingress.hosts, key, () => new Map());
-  const hostOf = ({ ip }: SocketAddress) => getOrCreate(hosts, ip, newHost);
+  const hosts = ingress.hosts.getOrInsertComputed(key, () => new Map());
+  const hostOf = ({ ip }: SocketAddress) => hosts.getOrInsertComputed(ip, newHost);
   const healthy = all.filter((one) => hostOf(one).ejectedUntilMs <= process.monotonic());
   if (hosts.size > all.length) for (const ip of hosts.keys()) if (!all.some((one) => one.ip === ip)) hosts.delete(ip);
   // With too few healthy pods Envoy panics, and uses all.

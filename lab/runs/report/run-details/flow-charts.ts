@@ -4,7 +4,6 @@ import type { Recorder } from '../../../../engine/core/recorder.ts';
 import type { Engine } from '../../../../engine/engine.ts';
 import { quantileMs } from '../../../../protocol/latency-buckets.ts';
 import type { TrafficReported, TrafficSecond } from '../../../../protocol/messages/traffic.ts';
-import { groupBy } from '../../../../protocol/multimap.ts';
 import { type CauseCounts, describeCauses, sumCauses } from '../../../../story/play/causes/cause-counts.ts';
 import { FailureCauses } from '../../../../story/play/causes/failure-causes.ts';
 import type { RunObserver } from '../../../../story/play/run-observer.ts';
@@ -81,7 +80,7 @@ function splitIntoParts(
   partMs: number,
   epochMs: number,
 ): FlowInterval[] {
-  const parts = groupBy(seconds, ({ at }) => Math.floor((at - epochMs) / partMs) * partMs);
+  const parts = Map.groupBy(seconds, ({ at }) => Math.floor((at - epochMs) / partMs) * partMs);
   return [...parts].sort(([a], [b]) => a - b).map(([atMs, those]) => ({ atMs, ...sumOf(name, those) }));
 }
 

@@ -6,7 +6,6 @@ import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import { nodeStatus } from '../../../../protocol/kubernetes/kinds/core/node.ts';
 import { startingStatus } from '../../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { summarizePod } from '../../../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
-import { getOrCreate } from '../../../../protocol/memoize.ts';
 import type { KubernetesObject, Pod } from '../../../../protocol/objects.ts';
 import { EtcdView } from '../../../../story/invariants/cluster/etcd-view.ts';
 import type { ObjectWrite } from '../../../../story/invariants/cluster/stored-objects.ts';
@@ -109,7 +108,7 @@ export class NodesAndPods implements RunObserver {
 }
 
 function trackedIn(all: Map<string, TrackedObject>, key: string, name: string): TrackedObject {
-  return getOrCreate(all, key, () => ({ name, spans: new SpanBuilder(), node: undefined, mood: undefined }));
+  return all.getOrInsertComputed(key, () => ({ name, spans: new SpanBuilder(), node: undefined, mood: undefined }));
 }
 
 function conditionOfNode(node: KubernetesObject): TrackState {

@@ -3,7 +3,6 @@
 import type { Socket } from 'node:net';
 import { readHttp, writeRequest } from '../../../../actors/network/http/http-text.ts';
 import { decodeBytes, encodeBytes } from '../../../../protocol/byte-text.ts';
-import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { formatHead, type RequestHead } from '../../../process/network/frames.ts';
 import type { TextFrame } from '../../channel.ts';
 import { builtin, type Internal } from '../internals.ts';
@@ -118,7 +117,7 @@ function takeConnection(asked: RequestHead, waiting: Set<Socket>): Socket | unde
 }
 
 function passOn(id: number, asked: RequestHead, body: string): void {
-  const waiting = getOrCreate(idle, `${asked.client} ${asked.local} ${asked.scheme}`, () => new Set<Socket>());
+  const waiting = idle.getOrInsertComputed(`${asked.client} ${asked.local} ${asked.scheme}`, () => new Set<Socket>());
   const socket = asked.isGrpc ? connect(asked) : takeConnection(asked, waiting);
   if (socket === undefined) failRequest(id, 'connection refused');
   else if (asked.isGrpc) checkHealth(id, asked, body, socket);

@@ -81,12 +81,8 @@ async function troupe(...words: string[]): Promise<{ code: number; text: string 
 }
 
 function readTrace<Result>(path: string, read: (reader: TraceReader) => Result): Result {
-  const reader = new TraceReader(path);
-  try {
-    return read(reader);
-  } finally {
-    reader.close();
-  }
+  using reader = new TraceReader(path);
+  return read(reader);
 }
 
 test('the trace has exactly the last seconds, and opens with every actor and with the faults in force', async () => {

@@ -63,15 +63,11 @@ interface ReadResult {
 
 function read(bytes?: Uint8Array): ReadResult {
   if (bytes !== undefined) writeFileSync(path, bytes);
-  const reader = new TraceReader(path);
-  try {
-    const all = [...reader.records()];
-    const records = all.filter((record) => !isGap(record));
-    const lost = all.filter(isGap);
-    return { records, lost, isWhole: reader.isComplete, damage: reader.verify() };
-  } finally {
-    reader.close();
-  }
+  using reader = new TraceReader(path);
+  const all = [...reader.records()];
+  const records = all.filter((record) => !isGap(record));
+  const lost = all.filter(isGap);
+  return { records, lost, isWhole: reader.isComplete, damage: reader.verify() };
 }
 
 /** A history of twelve different records. */

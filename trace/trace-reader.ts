@@ -116,6 +116,10 @@ export class TraceReader implements TraceRecords {
     this.#file.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #blocksOf({ fromMs = Number.NEGATIVE_INFINITY, toMs = Number.POSITIVE_INFINITY, actors, kinds }: TraceRange) {
     const bits = kinds === undefined ? -1 : bitsOf(kinds);
     const isWanted = (block: BlockPlace) => block.toMs >= fromMs && block.fromMs <= toMs && (block.kinds & bits) !== 0;

@@ -57,11 +57,7 @@ export class SoakRecorder {
   }
 
   #summarize(file: string): TraceSummary & { readonly sinceMs: number } {
-    const reader = new TraceReader(join(this.#folder, file));
-    try {
-      return { ...summarizeTrace(reader.records()), sinceMs: reader.header?.epochMs ?? 0 };
-    } finally {
-      reader.close();
-    }
+    using reader = new TraceReader(join(this.#folder, file));
+    return { ...summarizeTrace(reader.records()), sinceMs: reader.header?.epochMs ?? 0 };
   }
 }

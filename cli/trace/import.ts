@@ -46,17 +46,13 @@ export function importTraceFile(trace: string, file: string, rawArgs: readonly s
     name: name.replace(/\.story$/, ''),
     changes: `${name}.changes.jsonl`,
   };
-  const reader = new TraceReader(trace);
+  using reader = new TraceReader(trace);
+  const { level, source } = supplyAddons(headerOf(reader), rawArgs);
+  const played = level === 'inputs' && source === 'run' ? (playOtherRun(reader) ?? playSameRun(trace)) : undefined;
   try {
-    const { level, source } = supplyAddons(headerOf(reader), rawArgs);
-    const played = level === 'inputs' && source === 'run' ? (playOtherRun(reader) ?? playSameRun(trace)) : undefined;
-    try {
-      return { ...importTrace(played?.reader ?? reader, target), missing: missingLinesUntil(reader) };
-    } finally {
-      played?.remove();
-    }
+    return { ...importTrace(played?.reader ?? reader, target), missing: missingLinesUntil(reader) };
   } finally {
-    reader.close();
+    played?.remove();
   }
 }
 

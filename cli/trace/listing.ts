@@ -63,12 +63,8 @@ export async function listTrace(path: string, request: ListingRequest): Promise<
   const listing = { ...request, args: { ...request.args } };
   checkOptions(listing.args);
   if (listing.args.follow !== true) {
-    const reader = new TraceReader(path);
-    try {
-      return await printListing(path, reader, listing, reader);
-    } finally {
-      reader.close();
-    }
+    using reader = new TraceReader(path);
+    return await printListing(path, reader, listing, reader);
   }
   let code = 0;
   const ended = await untilSignal(async (signal) => {

@@ -43,14 +43,10 @@ export const command = defineCommand({
     ...addonArgs,
   },
   run({ args, rawArgs }) {
-    const reader = new TraceReader(args.trace);
-    try {
-      const header = supplyAddons(checkedHeader(reader), rawArgs, () => true);
-      componentsOf(header.cluster?.addons);
-      return replayActors(reader, header, args);
-    } finally {
-      reader.close();
-    }
+    using reader = new TraceReader(args.trace);
+    const header = supplyAddons(checkedHeader(reader), rawArgs, () => true);
+    componentsOf(header.cluster?.addons);
+    return replayActors(reader, header, args);
   },
 });
 

@@ -138,14 +138,10 @@ function describeDivergence(error: unknown, { path, header }: RecordedRun): stri
 function printCauses(path: string, { recorded, rerun }: RecordDifference, fromMs: number): string[] {
   const cause = causeOf(recorded) ?? causeOf(rerun);
   if (cause === undefined) return [];
-  const reader = new TraceReader(path);
-  try {
-    const { records } = causeChainOf(reader, cause);
-    if (records.length === 0) return [];
-    return ['what led to it:', ...records.map((record) => `  ${formatRecordLine(record, fromMs, false).trimStart()}`)];
-  } finally {
-    reader.close();
-  }
+  using reader = new TraceReader(path);
+  const { records } = causeChainOf(reader, cause);
+  if (records.length === 0) return [];
+  return ['what led to it:', ...records.map((record) => `  ${formatRecordLine(record, fromMs, false).trimStart()}`)];
 }
 
 function causeOf(record: TraceRecord | undefined): CauseId | undefined {

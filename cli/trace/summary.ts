@@ -32,12 +32,8 @@ export const command = defineCommand({
   args: { trace: traceArg, json: flag('Prints JSON') },
   run({ args }) {
     refuseExtra(args._, 1);
-    const reader = new TraceReader(args.trace);
-    try {
-      return printTraceSummary(reader, args.json === true);
-    } finally {
-      reader.close();
-    }
+    using reader = new TraceReader(args.trace);
+    return printTraceSummary(reader, args.json === true);
   },
 });
 

@@ -30,12 +30,8 @@ export function reconstruct(trace: string, rawArgs: readonly string[]): Reconstr
 }
 
 function readFailures(path: string): FailedRequests {
-  const reader = new TraceReader(path);
-  try {
-    return readFailedRequests(reader, reader.beginMs);
-  } finally {
-    reader.close();
-  }
+  using reader = new TraceReader(path);
+  return readFailedRequests(reader, reader.beginMs);
 }
 
 /** Says where the answers about an object or slow requests are from. */

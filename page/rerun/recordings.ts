@@ -72,16 +72,12 @@ export class FileRecordings implements Recordings {
   }
 
   openStory(): JudgedStory | string {
-    const reader = new TraceReader(this.#task.trace);
-    try {
-      if (reader.header?.story === undefined) return 'This run has no story, so nothing is expected of it.';
-      this.#story ??= repeatableStoryOf(reader);
-      if (this.#story === undefined) return 'The story of this trace cannot be played as it was recorded.';
-      const invariantsOf = (story: PreparedStory) => new ClusterInvariants(story.story, { playCalm: calmRunOf(story) });
-      return { story: this.#story, invariantsOf };
-    } finally {
-      reader.close();
-    }
+    using reader = new TraceReader(this.#task.trace);
+    if (reader.header?.story === undefined) return 'This run has no story, so nothing is expected of it.';
+    this.#story ??= repeatableStoryOf(reader);
+    if (this.#story === undefined) return 'The story of this trace cannot be played as it was recorded.';
+    const invariantsOf = (story: PreparedStory) => new ClusterInvariants(story.story, { playCalm: calmRunOf(story) });
+    return { story: this.#story, invariantsOf };
   }
 
   /** @throws TraceError where the run cannot be changed */

@@ -31,13 +31,9 @@ function importPlayed(steps: readonly string[], spans?: FaultSpans) {
   const story = parseStory(text, { file: 'test.yaml', folder: '.' });
   const path = join(mkdtempSync(join(folder, 'run-')), 'run.troupe');
   expect(recordOnSite(new VirtualSite(clusterSpecOf(story.story)), story, path).stop).toBeUndefined();
-  const reader = new TraceReader(path);
-  try {
-    for (const record of reader.records()) spans?.handleRecord(record);
-    return importTrace(reader, { trace: path, name: 'run', file: 'run.yaml', folder, changes: 'run.jsonl' }).story;
-  } finally {
-    reader.close();
-  }
+  using reader = new TraceReader(path);
+  for (const record of reader.records()) spans?.handleRecord(record);
+  return importTrace(reader, { trace: path, name: 'run', file: 'run.yaml', folder, changes: 'run.jsonl' }).story;
 }
 
 const pod = 'pod: default/pod/web, container: web';

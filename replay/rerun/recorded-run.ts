@@ -25,23 +25,19 @@ export interface RecordedRun {
  * @throws TraceError where the file has no readable run
  */
 export function readRecordedRun(path: string): RecordedRun {
-  const reader = new TraceReader(path);
-  try {
-    const header = runHeaderOf(reader);
-    const entries: (RecordedInput | RunCheckpoint)[] = [];
-    let lostFrom = Number.POSITIVE_INFINITY;
-    for (const { block } of reader.verify()) lostFrom = Math.min(lostFrom, block);
-    const blocks = reader.index.blocks.filter(({ number }) => number < lostFrom);
-    const bits = bitsOf(['input.entered', 'run.marked']);
-    for (const record of reader.recordsIn(blocks.filter(({ kinds }) => (kinds & bits) !== 0))) {
-      if (record.what === 'input.entered') entries.push(record.input as RecordedInput);
-      if (record.what === 'run.marked') entries.push(record.mark as RunCheckpoint);
-    }
-    const isWhole = reader.isComplete && blocks.length === reader.index.blocks.length;
-    return { path, header, entries, blocks, isComplete: isWhole };
-  } finally {
-    reader.close();
+  using reader = new TraceReader(path);
+  const header = runHeaderOf(reader);
+  const entries: (RecordedInput | RunCheckpoint)[] = [];
+  let lostFrom = Number.POSITIVE_INFINITY;
+  for (const { block } of reader.verify()) lostFrom = Math.min(lostFrom, block);
+  const blocks = reader.index.blocks.filter(({ number }) => number < lostFrom);
+  const bits = bitsOf(['input.entered', 'run.marked']);
+  for (const record of reader.recordsIn(blocks.filter(({ kinds }) => (kinds & bits) !== 0))) {
+    if (record.what === 'input.entered') entries.push(record.input as RecordedInput);
+    if (record.what === 'run.marked') entries.push(record.mark as RunCheckpoint);
   }
+  const isWhole = reader.isComplete && blocks.length === reader.index.blocks.length;
+  return { path, header, entries, blocks, isComplete: isWhole };
 }
 
 /** Returns the header of a trace. @throws TraceError where it is damaged */

@@ -61,16 +61,12 @@ export function explainStory(story: PreparedStory): WhyAnswer[] {
 
 /** Gives the same answers without a second run, from the trace with messages that a run has just written. */
 export function explainRecorded(path: string, { invariants, ...outcome }: RunOutcome): WhyAnswer[] {
-  const reader = new TraceReader(path);
-  try {
-    const facts = new RunFacts(reader.header, reader.beginMs);
-    // Only a file has checkpoints, and the last one would move the end of the run.
-    for (const record of reader.records()) if (record.what !== 'run.marked') facts.handleRecord(record);
-    // The report has the violations of invariants already.
-    return explainOutcome(facts.finish(), outcome);
-  } finally {
-    reader.close();
-  }
+  using reader = new TraceReader(path);
+  const facts = new RunFacts(reader.header, reader.beginMs);
+  // Only a file has checkpoints, and the last one would move the end of the run.
+  for (const record of reader.records()) if (record.what !== 'run.marked') facts.handleRecord(record);
+  // The report has the violations of invariants already.
+  return explainOutcome(facts.finish(), outcome);
 }
 
 /** Does the same for the story of a finding. One whose inputs cannot be read again, such as a pipe, gets no answer. */

@@ -162,17 +162,13 @@ function filesOf({ folder, segments }: FlightSource): string[] {
 
 /** Returns the path of a trace that begins at `fromMs` if that is possible, and otherwise of the one that begins earlier. */
 function trim(merged: string, fromMs: number, trimmed: string, warn: (line: string) => void): string {
-  const reader = new TraceReader(merged);
-  try {
-    if (trimTrace(reader, reader.header as TraceHeader, fromMs, trimmed)) return trimmed;
-    const seconds = ((fromMs - reader.beginMs) / 1000).toFixed(1);
-    warn(
-      `the trace begins ${seconds} s early, at the last states that the hosts saved: this Troupe cannot replay all their actors from there, as with another version or an add-on that is not here`,
-    );
-    return merged;
-  } finally {
-    reader.close();
-  }
+  using reader = new TraceReader(merged);
+  if (trimTrace(reader, reader.header as TraceHeader, fromMs, trimmed)) return trimmed;
+  const seconds = ((fromMs - reader.beginMs) / 1000).toFixed(1);
+  warn(
+    `the trace begins ${seconds} s early, at the last states that the hosts saved: this Troupe cannot replay all their actors from there, as with another version or an add-on that is not here`,
+  );
+  return merged;
 }
 
 function describeTrace(path: string, reader: TraceReader, untilMs: number): string {

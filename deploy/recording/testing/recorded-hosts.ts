@@ -94,11 +94,7 @@ export function upTo(count: number): number[] {
 
 /** Reads a trace, which must be complete. */
 export function readAll(path: string): TraceRecord[] {
-  const reader = new TraceReader(path);
-  try {
-    expect(reader.isComplete).toBe(true);
-    return [...reader.records()];
-  } finally {
-    reader.close();
-  }
+  using reader = new TraceReader(path);
+  expect(reader.isComplete).toBe(true);
+  return [...reader.records()];
 }

@@ -63,15 +63,11 @@ interface ReadResult {
 
 function read(bytes?: Uint8Array): ReadResult {
   if (bytes !== undefined) writeFileSync(path, bytes);
-  const reader = new TraceReader(path);
-  try {
-    const all = [...reader.records()];
-    const records = all.filter((record) => !isGap(record));
-    const lost = all.filter(isGap);
-    return { records, lost, isWhole: reader.isComplete, damage: reader.verify() };
-  } finally {
-    reader.close();
-  }
+  using reader = new TraceReader(path);
+  const all = [...reader.records()];
+  const records = all.filter((record) => !isGap(record));
+  const lost = all.filter(isGap);
+  return { records, lost, isWhole: reader.isComplete, damage: reader.verify() };
 }
 
 /** A history of twelve different records. */
@@ -173,9 +169,9 @@ describe('a damaged trace', () => {
 
   test('is refused with the fix when its format is unknown', () => {
     const bytes = record(twelve, 4);
-    encodePreamble(7).copy(bytes);
+    encodePreamble(8).copy(bytes);
     expect(() => read(bytes)).toThrow(
-      /run\.troupe is a trace in format 7; this version of Troupe reads formats 3 to 6/,
+      /run\.troupe is a trace in format 8; this version of Troupe reads formats 3 to 7/,
     );
     expect(() => read(Buffer.from('kind: Pod\n'.repeat(9)))).toThrow(/is not a trace/);
     expect(() => new TraceReader(join(folder, 'nothing'))).toThrow(/does not exist/);

@@ -1,7 +1,6 @@
 /** The records of a trace as compressed tables: messages, timers, log lines, and the transitions of statecharts. */
 
 import { REPLY, REQUEST, SYSTEM } from '../../engine/core/envelope.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { causeId, messageId } from '../../protocol/message.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { MessageDelivered, MessageDropped, RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
@@ -48,7 +47,7 @@ class ValueNumbering {
   readonly #numbers = new Map<string, number>();
 
   numberOf(value: string): number {
-    return getOrCreate(this.#numbers, value, () => this.#numbers.size);
+    return this.#numbers.getOrInsertComputed(value, () => this.#numbers.size);
   }
 
   /** All values, in the order of their numbers. */
@@ -224,6 +223,10 @@ export class PackedRecords {
         const { address, level, message, fields } = record;
         const content = fields === undefined ? '' : asJson(fields);
         return this.#add({ actor: address, type: `log.${level}`, role: logRole, topic: message, content });
+      }
+      case 'evidence.reported': {
+        const { type: topic, ...fields } = record.evidence;
+        return this.#add({ actor: record.address, type: record.what, role: logRole, topic, content: asJson(fields) });
       }
       case 'records.lost':
         return this.#add({ actor: '', type: record.what, role: logRole, topic: record.why });

@@ -1,7 +1,7 @@
 /**
  * Makes the moving picture of the manual: the page of a shipped story, around the moment at which a node dies.
  *
- *   npm run build && npx jiti page/testing/record-picture.ts docs/pictures/page.webp
+ *   npm run build && node page/testing/record-picture.ts docs/pictures/page.webp
  *
  * It needs Chromium, which also encodes the pictures. The same sources make the same run.
  */
@@ -59,7 +59,7 @@ const encoder = `
     const part = new OffscreenCanvas(right - left, bottom - top);
     part.getContext('2d').putImageData(picture, -left, -top);
     const bytes = new Uint8Array(await (await part.convertToBlob({ type: 'image/webp', quality: 0.75 })).arrayBuffer());
-    const webp = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
+    const webp = bytes.toBase64();
     return { x: left, y: top, width: part.width, height: part.height, webp };
   }`;
 

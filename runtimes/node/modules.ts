@@ -3,7 +3,6 @@
 import { realpathSync, statSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { Addon } from '../../actors/addons/addon.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { type AddonModule, describeModule, type NodeImage, nodePrefix } from '../modules/addon-module.ts';
@@ -11,24 +10,19 @@ import { nodeCache } from '../modules/program-cache.ts';
 import { isFile, isOwnFile, recordedPathsOf } from '../modules/recorded-modules.ts';
 import { buildImage, isCode, nodeProgram } from './program.ts';
 
-/** The major releases whose internals Troupe knows. */
-const supportedReleases = [20, 22, 24, 26];
+/** The major release whose internals Troupe knows. */
+const supportedRelease = 26;
 
 /** By image and name. */
 const loaded = new Map<string, Addon>();
-
-function releaseOf(version: string): number {
-  return Number.parseInt(version.slice(1), 10);
-}
 
 /** @throws InputError */
 function checkMachine(file: string): void {
   const refuse = (what: string, fix: string) => new InputError([{ file, what, fix }]);
   if (process.platform === 'win32') throw refuse('Node.js programs do not run on Windows itself', 'run Troupe in WSL');
-  if (supportedReleases.includes(releaseOf(process.version))) return;
-  const releases = new Intl.ListFormat('en', { type: 'disjunction' }).format(supportedReleases.map(String));
+  if (Number.parseInt(process.versions.node, 10) === supportedRelease) return;
   const what = `cannot run on Node.js ${process.version}, whose internals Troupe does not know`;
-  throw refuse(what, `start Troupe with Node.js ${releases}`);
+  throw refuse(what, `start Troupe with Node.js ${supportedRelease}`);
 }
 
 /** With another version of Node.js, a seed may be another run. So a worker must have that of its lab. @throws InputError */
@@ -74,7 +68,7 @@ export function withIncludeOf(others: readonly AddonModule[], module: AddonModul
 /** Returns the add-on with the program of a module. @throws InputError if its image is not here, and cannot be built */
 export function nodeAddonOf(module: AddonModule): Addon {
   const [name = ''] = module.names;
-  return getOrCreate(loaded, `${module.node?.image} ${name}`, () => {
+  return loaded.getOrInsertComputed(`${module.node?.image} ${name}`, () => {
     checkMachine(module.file);
     checkRelease(module);
     imageOf(module);

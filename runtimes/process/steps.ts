@@ -1,6 +1,5 @@
 /** The steps of a process. In each it runs until all of it waits, and no virtual time passes. */
 
-import { type AwaitedServerNote, serverAwaited } from '../../protocol/container-program.ts';
 import type { Frame } from './network/frames.ts';
 import { noteReceived, takeWaitChanges } from './network/start-up.ts';
 import { ageOf, type KernelProcess, type UnchangedState } from './process-state.ts';
@@ -30,7 +29,7 @@ export function step<State extends UnchangedState>(
   noteReceived(state.startUp, [...state.heard.splice(0), ...state.inbox], ageOf(process));
   runtime.run(process, state.inbox.splice(0));
   for (const change of takeWaitChanges(state.startUp))
-    process.actor.log('debug', serverAwaited, { ...change, pod: process.input.pod } satisfies AwaitedServerNote);
+    process.actor.report({ type: 'server.awaited', ...change, pod: process.input.pod });
   if (!state.hasEnded) setTimer(process, runtime.sleepMsMin);
 }
 

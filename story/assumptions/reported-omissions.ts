@@ -7,10 +7,10 @@ import type { FaultBoundary } from '../../engine/core/faults.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { LogLevel } from '../../protocol/actor.ts';
-import { type Omission, omissionMessage } from '../../protocol/assumptions.ts';
+import type { Omission } from '../../protocol/assumptions.ts';
+import type { Evidence } from '../../protocol/evidence.ts';
 import { fastForwardLogs } from '../../protocol/fast-forward.ts';
 import { findResource } from '../../protocol/kubernetes/resources.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectWatch } from '../../protocol/messages/api.ts';
 import type { NameResolved, PacketForward } from '../../protocol/messages/network.ts';
@@ -48,9 +48,12 @@ export class ReportedOmissions implements Recorder {
     return [...(this.pods.get(keyOfOmission(omission)) ?? [])];
   }
 
-  logged(address: string, _level: LogLevel, message: string, fields: Record<string, unknown> | undefined): void {
-    if (message === omissionMessage) this.#add(fields?.omission as Omission, podOf(address)?.split('.').at(-1));
-    else if (message === fastForwardLogs.began) this.#add({ name: 'fast-forward', subject: 'heartbeats' });
+  reported(address: string, evidence: Evidence): void {
+    if (evidence.type === 'omission.found') this.#add(evidence.omission, podOf(address)?.split('.').at(-1));
+  }
+
+  logged(_address: string, _level: LogLevel, message: string): void {
+    if (message === fastForwardLogs.began) this.#add({ name: 'fast-forward', subject: 'heartbeats' });
   }
 
   delivered(message: Message, receiver: string): void {
@@ -94,7 +97,7 @@ export class ReportedOmissions implements Recorder {
     const key = keyOfOmission(omission);
     if (kept.size < keptMax) kept.set(key, omission);
     if (podUid === undefined || !kept.has(key)) return;
-    const pods = getOrCreate(this.pods, key, () => new Set<string>());
+    const pods = this.pods.getOrInsertComputed(key, () => new Set<string>());
     if (pods.size < keptMax) pods.add(podUid);
   }
 }

@@ -1,8 +1,11 @@
 /** The regular expressions of `grep`, `sed` and `awk`. They run in linear time, and their work is counted. */
 
 import { checkCount, LimitError } from '../../../kernel/files/limits.ts';
-import { compileGoRegExp, type GoRegExp } from '../../../protocol/kubernetes/custom-resources/schema/patterns.ts';
-import { escapeRegExp } from '../../../protocol/text/escape-regexp.ts';
+import {
+  compileGoRegExp,
+  type GoRegExp,
+  quoteGoRegExp,
+} from '../../../protocol/kubernetes/custom-resources/schema/patterns.ts';
 import { type ProcessTurn, spend } from './command-run.ts';
 import { builtinCpuMs, checkSize } from './script-limits.ts';
 
@@ -23,7 +26,7 @@ const patternLengthMax = 1000;
 export function compilePattern(turn: ProcessTurn, pattern: string, flags: string): LinePattern {
   checkCount(pattern.length, patternLengthMax, 'characters in a regular expression');
   const source = flags.includes('F')
-    ? escapeRegExp(pattern)
+    ? quoteGoRegExp(pattern)
     : pattern.replace(/\\.|[+?|(){}]|^\*/gs, (part) => translate(part, flags.includes('E')));
   const expression = compileGoRegExp(flags.includes('i') ? `(?i)${source}` : source);
   if (typeof expression === 'string') throw new LimitError(`the regular expression ${pattern}`);

@@ -16,9 +16,7 @@ import type { FileSystem } from '../../../kernel/files/file-system.ts';
 import type { FileError } from '../../../kernel/files/inodes.ts';
 import { AddonError } from '../../../protocol/addon-error.ts';
 import { encodeBytes } from '../../../protocol/byte-text.ts';
-import { programLogged } from '../../../protocol/container-program.ts';
 import { anonymous, unauthenticated } from '../../../protocol/kubernetes/authorization/users.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { parseCertificates } from '../../../runtimes/clients/server-certificate.ts';
 import { assertPlain } from './plain-values.ts';
 import { runOwnCode } from './user-code.ts';
@@ -70,7 +68,7 @@ const viewers = new WeakMap<ProcessAccount, (process: Unchecked) => Process>();
 
 /** Returns the process for one call of a handler. After `exit` its methods do nothing. */
 export function checkedProcess(process: Unchecked, program: Program): Process {
-  return getOrCreate(viewers, process.state, () => makeViewer(process, program))(process);
+  return viewers.getOrInsertComputed(process.state, () => makeViewer(process, program))(process);
 }
 
 /** Makes the methods once for a process. The function that it returns points them at the process of the present step. */
@@ -274,7 +272,7 @@ function makeViewer(first: Unchecked, program: Program): (process: Unchecked) =>
   };
 }
 
-/** Writes to the container's log, and to the actor's, where traces and the timeline find it. */
+/** Writes to the container's log, and reports it for traces and the timeline. */
 export function logLines(
   process: Pick<BuiltInProcess, 'log' | 'actor' | 'input'>,
   lines: string,
@@ -282,7 +280,7 @@ export function logLines(
 ): void {
   for (const text of lines.replace(/\n$/, '').split('\n')) {
     process.log(text, stream);
-    process.actor.log('debug', programLogged, { pod: process.input.pod, stream, text });
+    process.actor.report({ type: 'program.logged', pod: process.input.pod, stream, text });
   }
 }
 

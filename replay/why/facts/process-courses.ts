@@ -10,7 +10,6 @@ import {
 } from '../../../actors/node/network/services.ts';
 import type { NetworkSelf } from '../../../actors/node/network/state.ts';
 import type { SavedActor } from '../../../engine/core/saved-actor.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { ContainerInput, ProcessStatus, SignalSend } from '../../../protocol/messages/container.ts';
 import type { ForwardingRule, RulesApply } from '../../../protocol/messages/forwarding-rules.ts';
 import type { Packet } from '../../../protocol/messages/network.ts';
@@ -135,7 +134,7 @@ export class ProcessCourses {
       podOf(address) === undefined &&
       (atMs >= 0 || !this.lives.has(address))
     )
-      getOrCreate(this.lives, address, () => []).push({
+      this.lives.getOrInsert(address, []).push({
         ...this.#seen(undefined, atMs),
         origin: undefined,
         isUp: true,
@@ -152,7 +151,7 @@ export class ProcessCourses {
       if (atMs < 0) run.listenedMs = atMs;
       run.ports.push(...((memory as AppContainerState | undefined)?.plan?.ports ?? []));
       this.running.set(address, run);
-      getOrCreate(this.runs, uidOf(address), () => []).push(run);
+      this.runs.getOrInsert(uidOf(address), []).push(run);
     }
   }
 
@@ -173,13 +172,16 @@ export class ProcessCourses {
       const run = this.running.get(from.replace('.worker.', '.container.'));
       if (run !== undefined) run.stopped ??= this.#seen(run);
     } else if (type === 'pod.terminate')
-      getOrCreate(this.terminations, uidOfWorker(to), () => ({ ...this.#seen(), ...(body as PodTerminate['body']) }));
+      this.terminations.getOrInsertComputed(uidOfWorker(to), () => ({
+        ...this.#seen(),
+        ...(body as PodTerminate['body']),
+      }));
     else if (type === 'disk.filled') {
       const run = this.running.get(to);
       if (run !== undefined) run.diskFull ??= this.#seen(run);
     } else if (type === 'balancer.set') {
       const { service, hosts } = body as { service: string; hosts: readonly string[] };
-      const all = getOrCreate(this.balancers, service, () => []);
+      const all = this.balancers.getOrInsert(service, []);
       if (String(hosts) !== String(all.at(-1)?.hosts)) all.push({ ...this.#seen(), origin, hosts });
     } else if (type === 'rules.applied' || type === 'rules.refused') {
       const known = this.#tableOf(from);
@@ -194,6 +196,6 @@ export class ProcessCourses {
   }
 
   #tableOf(network: string) {
-    return getOrCreate(this.#tables, network, () => ({ table: emptyTable() }));
+    return this.#tables.getOrInsertComputed(network, () => ({ table: emptyTable() }));
   }
 }

@@ -10,7 +10,6 @@ import { openFlags, readWrite, writeOnly } from '../../../kernel/files/open-flag
 import type { Kernel } from '../../../kernel/kernel.ts';
 import type { MappingRequest } from '../../../kernel/linux/memory.ts';
 import { bytesWithBlocks, changedPages, emptyFile, pageBytes, readPages } from '../../../protocol/files/pages.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { checkedFrom } from '../wasm/access-checks.ts';
 import { chunkBytes, FatalSignal, type GoInstance, mappedFrom, mappedUntil, Stop } from '../wasm/instance.ts';
 import type { CopiedMapping, GoState } from './state.ts';
@@ -148,7 +147,7 @@ export class Mappings {
   }
 
   #mark(mapping: CopiedMapping, start: number, size: number): void {
-    const pages = getOrCreate(this.#dirty, mapping, () => new Set<number>());
+    const pages = this.#dirty.getOrInsertComputed(mapping, () => new Set<number>());
     for (let page = Math.floor(start / pageBytes); page * pageBytes < start + size; page++) pages.add(page);
     this.#instance.use(mapping.address + start, size);
   }

@@ -2,7 +2,7 @@
 
 import { Kernel } from '../../../kernel/kernel.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
-import { type StatechartStep, statechartStepped } from '../../../protocol/program-statecharts.ts';
+import type { StatechartStep } from '../../../protocol/program-statecharts.ts';
 import { ContainerHost } from '../../process/container-host.ts';
 import type { Frame } from '../../process/network/frames.ts';
 import { carryOut } from '../../process/network/network.ts';
@@ -134,11 +134,14 @@ export class NodeStep implements Notices, Questions {
 
   statechart(step: StatechartStep): void {
     const { actor, input } = this.#process;
-    actor.log('debug', statechartStepped, { pod: input.pod, ...step });
+    actor.report({ type: 'statechart.stepped', pod: input.pod, ...step });
   }
 
-  panic(panic: RaisedError, isRefusal: boolean): void {
-    if (isRefusal) reportAssumedCrash(this.#process, panic.text.replace(/^uncaught Error: /, ''));
-    else logPanic(this.#process, panic);
+  panic(panic: RaisedError): void {
+    logPanic(this.#process, panic);
+  }
+
+  uncaughtRefusal(what: string): void {
+    reportAssumedCrash(this.#process, what);
   }
 }

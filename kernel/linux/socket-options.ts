@@ -39,6 +39,12 @@ const options: Readonly<Record<number, Readonly<Record<number, OptionName>>>> = 
   [levels.ipv6]: { 26: 'v6Only', 67: 'typeOfService' },
 };
 
+/** The interface, the hops, the loop, and joining and leaving a group. */
+const multicastOptions: Readonly<Record<number, readonly number[]>> = {
+  [levels.ip]: [32, 33, 34, 35, 36],
+  [levels.ipv6]: [17, 18, 19, 20, 21],
+};
+
 const switches: readonly OptionName[] = [
   'reuseAddress',
   'reusePort',
@@ -83,7 +89,8 @@ function hasLevel(socket: AnySocket, level: number): boolean {
 }
 
 function nameOf({ host }: LinuxKernel, level: number, number: number): OptionName {
-  const what = `the socket option ${number} of the level ${level}`;
+  const isMulticast = multicastOptions[level]?.includes(number) === true;
+  const what = isMulticast ? 'multicast or broadcast' : `the socket option ${number} of the level ${level}`;
   return options[level]?.[number] ?? refuse(host, what, 'Protocol not available');
 }
 

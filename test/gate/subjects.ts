@@ -79,6 +79,7 @@ export const subjects: Readonly<Record<string, readonly string[]>> = {
   'test/join/own-actor.live.test.ts': ['deploy/hosts'],
   'test/join/served-nats.live.test.ts': ['deploy/nats'],
   'test/join/three-machines.live.test.ts': ['engine/nats'],
+  'test/kernel-in-pod.story.test.ts': ['kernel', 'runtimes/process', 'actors/node/container'],
   'test/keys.live.test.ts': ['deploy/nats', 'deploy/hosts/key-rights.ts'],
   'test/lab-workers.live.test.ts': ['lab/runs/workers'],
   'test/lab.live.test.ts': ['cli/lab'],

@@ -59,6 +59,7 @@ export const librarySwaps: Readonly<Record<string, Readonly<Record<string, reado
     'file_wasip1.go': ['file_posix.go', 'file_unix.go'],
     'net_fake.go': ['sock_posix.go', 'sock_cloexec.go'],
     'sockopt_fake.go': ['sockopt_linux.go', 'sockopt_posix.go'],
+    'sockoptip_stub.go': ['sockoptip4_linux.go', 'sockoptip6_posix.go'],
     'tcpsockopt_stub.go': ['tcpsockopt_posix.go', 'tcpsockopt_unix.go'],
   },
   'internal/poll': {
@@ -69,6 +70,8 @@ export const librarySwaps: Readonly<Record<string, Readonly<Record<string, reado
       'writev.go',
       'sockopt.go',
       'sockopt_unix.go',
+      'sockopt_linux.go',
+      'sockoptip.go',
     ],
     'sys_cloexec.go': ['sock_cloexec.go', 'hook_cloexec.go'],
   },

@@ -184,6 +184,8 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Pr
   notSimulated(what: string, isMinor?: boolean): void;
   /** Returns whether the other end of a socket is simulated, and speaks only HTTP without TLS. */
   carriesHttp(socket: Socket): boolean;
+  /** Notes that the runtime ends the program's TLS on such a socket. A mesh proxy passes its requests on with TLS. */
+  noteEndedTls(socket: Socket): void;
   /** Closes a socket with a reset. */
   reset(socket: Socket): void;
   /** Returns the address of the actor that has accepted a socket. */

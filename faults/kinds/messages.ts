@@ -29,7 +29,7 @@ export const messageFaults = {
   }),
 
   reset: defineFault({
-    says: 'Resets the connections on a link, which breaks streams such as watches, and those that programs have accepted. Clients reconnect.',
+    says: 'Resets the connections on a link: streams such as watches, and the TCP connections that programs have accepted. Clients reconnect.',
     aim: 'links',
     parameters: {},
     examples: ['reset node-1', 'reset zone-a zone-b'],

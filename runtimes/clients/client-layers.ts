@@ -19,7 +19,7 @@ export function relayRequest(
   const payload = request.packet.payload as RequestPayload;
   const { tls } = payload;
   if (tls?.isAggregator) process.notSimulated('the client certificate of the aggregation layer');
-  if (tls?.isCheckOmitted) process.notSimulated("a simulated client's check of the certificate");
+  if (tls?.isCheckOmitted) process.notSimulated("a simulated client's check of the certificate", true);
   let makeLayer: (() => ClientLayer) | undefined;
   if (request.isProbe && request.path === healthCheckPath) makeLayer = () => new GrpcProbe(payload);
   else if (tls !== undefined) makeLayer = () => new TlsClient(tls, `${process.random()}`, process.now());

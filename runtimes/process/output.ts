@@ -34,17 +34,6 @@ export class StepOutput {
   }
 }
 
-/** A program does its work without these. */
-const minorOmissions: readonly string[] = [
-  'the check of the certificate of a simulated server',
-  'whether a simulated client uses TLS, and its check of the certificate',
-];
-
-/** Names what a runtime has left out among the run's assumptions. */
-export function reportLeftOut(process: KernelProcess, what: string): void {
-  process.notSimulated(what, minorOmissions.includes(what));
-}
-
 /** A real process might have gone on, so the run names the crash among its assumptions. */
 export function reportAssumedCrash(process: KernelProcess, what: string, place?: string): void {
   const where = place === undefined ? '' : ` at ${place}`;

@@ -90,7 +90,7 @@ export const subjects: Readonly<Record<string, readonly string[]>> = {
   'test/live-stories/overload.live.test.ts': ['deploy/hosts'],
   'test/live-testing.live.test.ts': ['cli/testing'],
   'test/live.live.test.ts': ['deploy/live', 'cli/live', 'cli/up.ts'],
-  'test/node': ['runtimes/node', 'runtimes/process', 'kernel'],
+  'test/node': ['runtimes/node', 'runtimes/process', 'runtimes/clients', 'kernel'],
   'test/logs.live.test.ts': ['deploy/log'],
   'test/nats-clients.live.test.ts': ['deploy/nats', 'gateway/nats'],
   'test/nats-connection.live.test.ts': ['engine/nats'],

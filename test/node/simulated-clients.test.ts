@@ -2,6 +2,7 @@
 
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { testKeys } from '../../runtimes/clients/testing/test-keys.ts';
 import { beginFaultIn } from '../fault-words.ts';
 import { ingressTo } from './ingress.ts';
 import { NodePods } from './pods.ts';
@@ -60,6 +61,16 @@ test('a server that is killed with unread data resets its connection', () => {
   beginFaultIn(cluster, 'crash pod/server');
   cluster.advance(5000);
   expect(linesOf('client')).toEqual([killedWithUnreadData]);
+});
+
+test('a server of HTTPS gets TLS from a probe and from traffic with https, and fails other traffic', () => {
+  const { cluster } = startServer({
+    command: ['node', 'served.mjs', 'serveSecurely'],
+    env: Object.entries(testKeys.ecdsa).map(([name, value]) => ({ name, value })),
+    readinessProbe: { httpGet: { port: 8080, scheme: 'HTTPS' }, periodSeconds: 1 },
+  });
+  const answers = ['https', 'http'].map((scheme) => cluster.sendRequest(`${scheme}://server:8080/`).ok);
+  expect(answers).toEqual([true, false]);
 });
 
 describe('through ingress-nginx', () => {

@@ -23,7 +23,7 @@ const conversations: Record<string, readonly string[]> = {
   "The kubelet's workers and server": ['pod-worker', 'manifest', 'streaming'].map(fileOf),
   'The container runtime': [fileOf('cri'), 'actors/node/runtime/image-list.ts', fileOf('registry')],
   Containers: [fileOf('container')],
-  'Network and DNS': [fileOf('network')],
+  'Network and DNS': [fileOf('network'), fileOf('forwarding-rules')],
   Devices: [fileOf('device-plugin')],
   'Cloud and autoscaler': ['cloud', 'balancers', 'node-removal'].map(fileOf),
   'Outside the cluster': ['traffic', 'user', 'egress'].map(fileOf),

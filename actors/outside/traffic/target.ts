@@ -7,17 +7,19 @@ export interface Destination {
   path: string;
   /** Set if a request only opens a connection, as a TCP probe does. */
   isTcp?: true;
+  usesTls?: true;
 }
 
 const ipv4Pattern = /^(\d{1,3}\.){3}\d{1,3}$/;
 
-/** Parses `tcp://host:port`, or `http://host[:port][/path]` with or without the scheme. Returns undefined if it is invalid. */
+/** Parses `tcp://host:port`, or `http://host[:port][/path]`, also with `https` or no scheme. Returns undefined if it is invalid. */
 export function parseTarget(target: string): Destination | undefined {
   const tcp = /^tcp:\/\/([^/:\s]+):(\d{1,5})$/.exec(target);
-  const parts = tcp ?? /^(?:http:\/\/)?([^/:\s]+)(?::(\d{1,5}))?(\/\S*)?$/.exec(target);
-  const [, host, port = '80', path = '/'] = parts ?? [];
+  const parts = tcp ?? /^(?:https?:\/\/)?([^/:\s]+)(?::(\d{1,5}))?(\/\S*)?$/.exec(target);
+  const usesTls = target.startsWith('https://');
+  const [, host, port = usesTls ? '443' : '80', path = '/'] = parts ?? [];
   if (host === undefined || Number(port) < 1 || Number(port) > 65535) return undefined;
-  return { host, port: Number(port), path, ...(tcp && { isTcp: true }) };
+  return { host, port: Number(port), path, ...(tcp && { isTcp: true }), ...(usesTls && { usesTls }) };
 }
 
 /** Returns whether a host is an IPv4 address. */

@@ -72,6 +72,7 @@ export function startRequest(
     deadlineMs: 0,
     question,
   };
+  if (destination.usesTls) exchange.payload.tls = { serverName: input.host ?? host, isUnchecked: true };
   tryRequest(self, exchange);
 }
 

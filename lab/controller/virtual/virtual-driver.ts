@@ -75,6 +75,8 @@ export class VirtualDriver implements TrialDriver {
   readonly #user: ExternalActor;
   readonly #settleMs: number;
   readonly #request: number | undefined;
+  /** Whether the user waits for a write, which a webhook in a paused pod can hold up. */
+  #isWriting = false;
 
   constructor(
     { cluster, controller, watch, user }: VirtualParts,
@@ -126,10 +128,11 @@ export class VirtualDriver implements TrialDriver {
     };
   };
 
-  /** Returns 0 while the controller cannot work. */
+  /** Returns 0 while the controller cannot work, or the user waits for a write. */
   quietMs(): number {
     this.#watch.read();
-    if (this.#controller.whyNotUp !== undefined) this.#watch.lastWriteMs = this.#cluster.engine.now();
+    if (this.#controller.whyNotUp !== undefined || this.#isWriting)
+      this.#watch.lastWriteMs = this.#cluster.engine.now();
     return this.#watch.quietMs();
   }
 
@@ -149,10 +152,15 @@ export class VirtualDriver implements TrialDriver {
     }, withinMs);
   }
 
+  /** The time in which the user waits for a write does not count. */
   when(holds: () => boolean, withinMs: number, then: () => void): void {
     const { engine } = this.#cluster;
-    const endMs = engine.now() + withinMs;
-    const check = (): void => (holds() || engine.now() >= endMs ? then() : this.#after(stepMs, check));
+    let endMs = engine.now() + withinMs;
+    const check = (): void => {
+      if (this.#isWriting) endMs += stepMs;
+      if (holds() || engine.now() >= endMs) then();
+      else this.#after(stepMs, check);
+    };
     this.#after(stepMs, check);
   }
 
@@ -176,6 +184,7 @@ export class VirtualDriver implements TrialDriver {
 
   write(write: UserWrite, step: string): void {
     const { type, body } = userMessage(write);
+    this.#isWriting = true;
     let reply = this.ask(type, body);
     // While a webhook's pod starts again, users try again too.
     const endMs = this.#cluster.engine.now() + podTimeoutMs;
@@ -184,6 +193,7 @@ export class VirtualDriver implements TrialDriver {
       this.noteActivity();
       reply = this.ask(type, body);
     }
+    this.#isWriting = false;
     const isDone = reply.type === 'request.succeeded';
     const rejection = isDone ? undefined : describeRejection(write, (reply as RequestRefused).body.status);
     if (rejection !== undefined) throw new TrialError(rejection, { step, seen: `rejected: ${rejection}` });

@@ -5,7 +5,6 @@ import type { KernelState } from '../../../kernel/kernel-state.ts';
 import { reportOmission } from '../../../protocol/assumptions.ts';
 import type { Frame } from '../../process/network/frames.ts';
 import { carryOut } from '../../process/network/network.ts';
-import { reportLeftOut } from '../../process/output.ts';
 import { initialState } from '../../process/process-state.ts';
 import { type Runtime, step } from '../../process/steps.ts';
 import type { Image, ProgramEnd } from '../wasm/instance.ts';
@@ -65,7 +64,7 @@ export class GoRuntime implements Runtime<GoState> {
   }
 
   #finish(process: GoProcess, effects: Effects, ending?: ProgramEnd): void {
-    for (const what of effects.omissions) reportLeftOut(process, what);
+    for (const what of effects.omissions) process.notSimulated(what);
     if (effects.assertions.length > 0) reportAssertions(process, effects.assertions);
     // What a program that never blocks has sent would only be a part of what a real one sends.
     if (ending === undefined || ending.is === 'exit') for (const frame of effects.frames) carryOut(process, frame);

@@ -214,12 +214,14 @@ class ProcessCalls {
     const body = new Uint8Array(this.memory.buffer, at >>> 0, size).slice();
     this.#effects.frames.push({ kind: kindOf(number), id, head, body });
   }
-  /** Returns whether the connection from a local port is to a simulated server, which speaks no TLS. */
+  /** Returns whether the connection from a local port is to a simulated server, which speaks no TLS. The program then ends its own. */
   isPlain(localPort: number, peerPort: number) {
     const process = this.#process;
     const isMeant = ({ local, remote }: TcpSocket) => local?.port === localPort && remote?.port === peerPort;
     const link = process.state.network.connections.values().find(isMeant)?.link;
-    return Number(link !== undefined && process.carriesHttp(link));
+    if (link === undefined || !process.carriesHttp(link)) return 0;
+    process.noteEndedTls(link);
+    return 1;
   }
   omit(at: number, size: number) {
     const { omissions } = this.#effects;

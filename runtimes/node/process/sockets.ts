@@ -150,6 +150,8 @@ export class NodeSockets {
     if (socket === undefined) return false;
     if (kind === 'data') {
       if (socket.link !== undefined) network.host.write(socket.link, body, bytes);
+    } else if (kind === 'option' && head === 'endedTls') {
+      if (socket.link !== undefined) this.#process.noteEndedTls(socket.link);
     } else if (kind === 'option') {
       const [name, value] = head.split(' ');
       setOption(network, socket, name as OptionName, Number(value));

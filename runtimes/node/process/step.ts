@@ -6,7 +6,7 @@ import type { StatechartStep } from '../../../protocol/program-statecharts.ts';
 import { ContainerHost } from '../../process/container-host.ts';
 import type { Frame } from '../../process/network/frames.ts';
 import { carryOut } from '../../process/network/network.ts';
-import { reportAssumedCrash, reportLeftOut, StepOutput } from '../../process/output.ts';
+import { reportAssumedCrash, StepOutput } from '../../process/output.ts';
 import { logPanic, type RaisedError } from '../../process/panics.ts';
 import { ageOf } from '../../process/process-state.ts';
 import { killedCode } from '../../process/steps.ts';
@@ -118,7 +118,7 @@ export class NodeStep implements Notices, Questions {
   }
 
   omit(what: string): void {
-    reportLeftOut(this.#process, what);
+    this.#process.notSimulated(what);
   }
 
   timer(ms: number): void {

@@ -1,6 +1,8 @@
 // A server that prints what happens to its connections, and clients for it. It runs in a pod and as a real process.
+
 import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
 import { connect } from 'node:net';
 
 const [role, host = '0.0.0.0', port = 8080] = process.argv.slice(2);
@@ -32,6 +34,10 @@ function serve() {
 
 const roles = {
   serve,
+  serveSecurely: () =>
+    createSecureServer({ key: process.env.key, cert: process.env.cert }, (_, response) => response.end('ok')).listen(
+      Number(port),
+    ),
   webSocket() {
     const socket = new WebSocket(`ws://${host}:${port}/`);
     socket.onmessage = ({ data }) => {

@@ -204,6 +204,11 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   carriesHttp({ id }: Socket) {
     return this.self.state.sockets?.get(id)?.http !== undefined;
   }
+  noteEndedTls({ id }: Socket) {
+    const http = this.self.state.sockets?.get(id)?.http;
+    if (http !== undefined) http.usesTls = true;
+    this.notSimulated('the check of the certificate of a simulated server', true);
+  }
   closeSockets(isMeant: (note: unknown) => boolean) {
     sockets.closeSockets(this.self, ({ program, note }) => program === this.program.name && isMeant(note));
   }

@@ -10,7 +10,6 @@ import (
 	"crypto/x509"
 	"encoding/binary"
 	"net"
-	"runtime"
 	"strings"
 	"time"
 )
@@ -89,11 +88,8 @@ func endTLS(conn net.Conn, config *tls.Config) (net.Conn, *tls.Config) {
 	if !hasLocal || !hasPeer || local == nil || peer == nil {
 		return conn, config
 	}
-	if !isAPIAddress(peer) {
-		if !hostIsPlain(uint32(local.Port), uint32(peer.Port)) {
-			return conn, config
-		}
-		runtime.TroupeOmit("the check of the certificate of a simulated server")
+	if !isAPIAddress(peer) && !hostIsPlain(uint32(local.Port), uint32(peer.Port)) {
+		return conn, config
 	}
 	client, server, err := net.TroupePipe(local, peer)
 	if err != nil {

@@ -18,7 +18,7 @@ const skewMsMax = 86_400_000;
 
 /** Puts a server of TLS between a client and its wire. The client accepts its certificate. */
 function endTls(tls: Internal, client: Stream, wire: Wire): void {
-  if (!(wire instanceof ApiWire)) omit('the check of the certificate of a simulated server');
+  if (!(wire instanceof ApiWire)) wire.send('option', 'endedTls');
   const { TLSSocket, createSecureContext } = builtin('tls');
   standInContext ??= createSecureContext({ key: serverKey(), cert: serverCertificate });
   const [near, far] = localWires(client, client);

@@ -27,7 +27,8 @@ export function passRequests(self: AppContainerSelf, socket: OpenSocket): void {
     const { method, path, headers, isLast } = request;
     const content = contentOfMessage(request);
     const first = { kind: 'request', method, path, host: headers.host ?? '', bytes: 128 + content.length } as const;
-    http.request = sendOnSocket(self, socket, { ...first, headers, content, takesBytes: true });
+    const tls = http.usesTls && { serverName: first.host.replace(/:\d+$/, ''), isUnchecked: true };
+    http.request = sendOnSocket(self, socket, { ...first, headers, content, takesBytes: true, ...(tls && { tls }) });
     http.isLast = isLast;
   } else if (!reader.isInvalid && !hasEnded) return;
   else if (http.opening.trim() === '') notifyEnd(self, socket);

@@ -70,6 +70,7 @@ export interface WholeRequests {
   request?: Packet | undefined;
   isLast?: boolean;
   hasSent?: true;
+  usesTls?: true;
 }
 
 /** The request of a simulated client, while a program has not answered it. */

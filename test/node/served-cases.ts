@@ -26,6 +26,12 @@ export const servedCases: Readonly<Record<string, ServedCase>> = {
     lines: ['connection', 'GET /never', 'ECONNRESET', 'close'],
   },
   'traffic that stays until the server closes': { path: '/', last: 'resume', lines: ['connection', 'GET /', 'close'] },
+  'traffic that closes an idle connection first': {
+    client: { idleTimeout: '100ms' },
+    path: '/',
+    last: 'end',
+    lines: ['connection', 'GET /', 'end', 'close'],
+  },
   'traffic that is told to close': { path: '/close', last: 'resume', lines: ['connection', 'GET /close', 'close'] },
   'traffic that loses its connection': { path: '/drop', last: 'resume', lines: ['connection', 'GET /drop', 'close'] },
   'a TCP probe': { probe: 'tcpSocket', path: '', last: 'end', lines: ['connection', 'end', 'close'] },

@@ -13,6 +13,7 @@ import {
   type PooledRequest,
   queueRequest,
   wakeQueue,
+  wakeWhenIdle,
 } from './pool-state.ts';
 import { pauseReconnect } from './reconnect.ts';
 
@@ -219,6 +220,7 @@ export function releaseRequest(self: Self, pool: ConnectionPool, request: Pooled
   const { client, host, isEnding, left } = connection;
   connection.idleSinceMs = self.monotonic();
   const { idle } = hostOf(pool, host);
+  wakeWhenIdle(self, pool, connection);
   if (isEnding || left <= 0) closeConnection(self, pool, connection);
   else if (client.isHttp2) return;
   else if (idle.length < client.idleConnections + (pool.queues?.get(host)?.size ?? 0)) idle.push(connection);

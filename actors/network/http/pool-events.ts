@@ -4,8 +4,8 @@ import type { Self } from '../../../protocol/actor.ts';
 import type { ConnectionRelease, Packet } from '../../../protocol/messages/network.ts';
 import type { ClientConnection } from './balanced-way.ts';
 import { checkHealth, isReady, noteAnswer, unwatch } from './connection-health.ts';
-import { endConnections, endShared, handleRefused } from './connection-pool.ts';
-import type { ConnectionPool, PooledRequest } from './pool-state.ts';
+import { closeIdle, endConnections, endShared, handleRefused } from './connection-pool.ts';
+import { type ConnectionPool, idleUntilMs, type PooledRequest, wakeWhenIdle } from './pool-state.ts';
 import { pauseReconnect } from './reconnect.ts';
 
 /** The requests of a client, and what it does with them. */
@@ -36,6 +36,13 @@ export function runPool<Request extends PooledRequest>(
     for (const request of timeOut(self, pool, connection, user.requests)) user.fail(request);
   }
   for (const host of hosts) resumeQueue(pool, host, user);
+  closeExpired(self, pool, now);
+}
+
+function closeExpired(self: Self, pool: ConnectionPool, nowMs: number): void {
+  closeIdle(self, pool, (connection) => idleUntilMs(connection) <= nowMs);
+  for (const { idle, shared } of pool.hosts.values())
+    for (const connection of shared === undefined ? idle : [shared]) wakeWhenIdle(self, pool, connection);
 }
 
 function timeOut<Request extends PooledRequest>(

@@ -90,6 +90,16 @@ export function wakeAt(self: Self, pool: ConnectionPool, atMs: number): void {
   self.raise({ type: 'pool.hastened' } satisfies PoolHastened);
 }
 
+/** Returns when an idle connection is closed. Only a program notices that, so any other waits for the next request. */
+export function idleUntilMs({ accepted, client, idleSinceMs, active }: ClientConnection): number {
+  const isToProgram = accepted?.payload.kind === 'accepted' && accepted.payload.connection.isRaw;
+  return isToProgram && active === 0 ? idleSinceMs + client.idleTimeoutMs : Number.POSITIVE_INFINITY;
+}
+
+export function wakeWhenIdle(self: Self, pool: ConnectionPool, connection: ClientConnection): void {
+  wakeAt(self, pool, idleUntilMs(connection));
+}
+
 /** Lets a request wait until its host has a connection for it. */
 export function queueRequest(pool: ConnectionPool, host: string, request: PooledRequest): void {
   pool.queues ??= new Map();

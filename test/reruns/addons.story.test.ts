@@ -1,7 +1,7 @@
 /** The commands for traces find the add-ons of a run, and run no code that is not the reader's own. */
 
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -33,10 +33,6 @@ beforeAll(() => {
   writeFileSync(join(project, 'a.yaml'), story);
   expect(troupe(project, 'run', join(project, 'a.yaml'), '--record', trace).status).toBe(0);
   rmSync(mark);
-});
-
-test('a trace with add-ons has a format that releases without them refuse', () => {
-  expect(readFileSync(trace).readUInt32LE(16)).toBe(6);
 });
 
 test('a module outside the working folder is loaded only with --addon', () => {

@@ -1,4 +1,4 @@
-/** What the writes of a container need from it, and what it keeps for them. A waiter is whoever waits for a sync. */
+/** The container's side of writes to volumes: how it sends them, and its record of unconfirmed writes and pending syncs. */
 
 import type { FileContent } from '../../protocol/files/file-content.ts';
 import type { VolumeWrite } from '../../protocol/messages/container.ts';

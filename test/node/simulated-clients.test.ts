@@ -16,7 +16,12 @@ function startServer(fields: object = {}) {
   pods.create('Service', 'server', { spec: { selector: { app: 'server' }, ports: [{ port: 8080 }] } });
   cluster.advance(10_000);
   const startClient = (...args: string[]) => pods.start(['served.mjs', ...args], {}, {}, 'client');
-  return { cluster, startClient, linesOf: (pod: string) => cluster.logs(pod).filter((line) => line !== 'listening') };
+  return {
+    cluster,
+    omissions: pods.omissions,
+    startClient,
+    linesOf: (pod: string) => cluster.logs(pod).filter((line) => line !== 'listening'),
+  };
 }
 
 test.each(Object.entries(servedCases))('%s', (_, { client, probe, path, lines: expected }) => {
@@ -44,6 +49,16 @@ test('traffic reuses its connection, until a fault resets it', () => {
     'close',
     'connection',
   ]);
+});
+
+test.each([
+  ['grpc', [expect.stringContaining('speaks HTTP/1.1 to a program')]],
+  ['go', []],
+] as const)('the run says if the client %s does not speak its real protocol', (client, expected) => {
+  const { cluster, omissions } = startServer();
+  cluster.traffic('one', { target: 'server:8080', ratePerSecond: 5, steady: true, client });
+  cluster.advance(1000);
+  expect([...new Set(omissions)]).toEqual(expected);
 });
 
 test('a paused server passes a TCP probe', () => {

@@ -1,6 +1,7 @@
 /** A client's TCP connections: which one takes a request, and when each is opened, kept and closed. */
 
 import type { Self } from '../../../protocol/actor.ts';
+import { type Omission, reportOmission } from '../../../protocol/assumptions.ts';
 import type { ConnectionRelease, ConnectionsEnded, Packet, PacketForward } from '../../../protocol/messages/network.ts';
 import { type ClientConnection, isForgotten } from './balanced-way.ts';
 import { noteAccepted, noteResponse, noteSent, sendOnConnection, unwatch, watch } from './connection-health.ts';
@@ -10,12 +11,20 @@ import {
   type ConnectionPool,
   type ConnectionRoute,
   type HostConnections,
+  isToProgram,
   type PooledRequest,
   queueRequest,
   wakeQueue,
   wakeWhenIdle,
 } from './pool-state.ts';
 import { pauseReconnect } from './reconnect.ts';
+
+/** A server that speaks only HTTP/1.1 would fail the real client, and one that speaks only HTTP/2 fails this one. */
+const http2Omission: Omission = {
+  name: 'protocols',
+  subject: 'http2',
+  text: 'a simulated client of HTTP/2 or gRPC speaks HTTP/1.1 to a program; choose another client, or call it from a program',
+};
 
 /**
  * Sends a request on one of `spread` open connections, drawn at random, or queues it if the pool is full. Returns false
@@ -172,6 +181,7 @@ export function handleAccepted<Request extends PooledRequest>(
   pool.opening.delete(packet.flow);
   pool.pauses?.delete(connection.host);
   connection.accepted = packet;
+  if (connection.client.isHttp2 && isToProgram(connection)) reportOmission(self, http2Omission);
   if (connection.health !== undefined) noteAccepted(self, pool, connection);
   const waiting = connection.waiting.splice(0).flatMap((number) => requests?.get(number) ?? []);
   for (const request of waiting) if (!isTest(request)) sendRequest(self, pool, connection, request);

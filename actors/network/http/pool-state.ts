@@ -91,9 +91,14 @@ export function wakeAt(self: Self, pool: ConnectionPool, atMs: number): void {
 }
 
 /** Returns when an idle connection is closed. Only a program notices that, so any other waits for the next request. */
-export function idleUntilMs({ accepted, client, idleSinceMs, active }: ClientConnection): number {
-  const isToProgram = accepted?.payload.kind === 'accepted' && accepted.payload.connection.isRaw;
-  return isToProgram && active === 0 ? idleSinceMs + client.idleTimeoutMs : Number.POSITIVE_INFINITY;
+export function idleUntilMs(connection: ClientConnection): number {
+  const { client, idleSinceMs, active } = connection;
+  return isToProgram(connection) && active === 0 ? idleSinceMs + client.idleTimeoutMs : Number.POSITIVE_INFINITY;
+}
+
+/** Returns whether a program that reads bytes has accepted a connection. */
+export function isToProgram({ accepted }: ClientConnection): boolean {
+  return accepted?.payload.kind === 'accepted' && accepted.payload.connection.isRaw === true;
 }
 
 export function wakeWhenIdle(self: Self, pool: ConnectionPool, connection: ClientConnection): void {

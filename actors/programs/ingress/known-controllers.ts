@@ -52,6 +52,8 @@ export interface KnownController {
   readonly shutdown?: { readonly acceptMs?: number; readonly drainMs?: number };
   /** What is not taken from the real product. Each run names it as an assumption. */
   readonly unsourced?: string;
+  /** Set if it passes no upgrades by default. Troupe passes them, and the run names that. */
+  readonly lacksUpgrades?: true;
   /** The status if a pod refuses or breaks the connection. */
   readonly brokenStatus: 502 | 503;
   /** The status after a connect timeout, if it is another one. */
@@ -205,6 +207,8 @@ export const knownControllers: Readonly<Record<IngressControllerName | MeshProxy
     policy: { ...envoyPolicy, connectTimeoutMs: 2000, requestTimeoutMs: 15_000 },
     httpRouteFields: ['request', 'backendRequest'],
     client: envoyClient,
+    // An Ingress needs the annotation projectcontour.io/websocket-routes.
+    lacksUpgrades: true,
     unsourced: 'its shutdown and the time that endpoints need to reach it',
     brokenStatus: 503,
     ownPorts: [8001, 8002, 9001],
@@ -245,6 +249,8 @@ export const knownControllers: Readonly<Record<IngressControllerName | MeshProxy
     unloadedStatus: 404,
     emptyStatus: 502,
     pollMs: 3000,
+    // It needs the flag -experimental-upgrade.
+    lacksUpgrades: true,
     onlyRoutes: true,
     ownPorts: [9911],
     page: (_, reason) => `${reason}\n`,
@@ -265,6 +271,7 @@ export const knownControllers: Readonly<Record<IngressControllerName | MeshProxy
     emptyStatus: 502,
     onlyRoutes: true,
     isMesh: true,
+    lacksUpgrades: true,
     ownPorts: [9990],
     page: () => 'No hosts are available',
   },

@@ -7,6 +7,7 @@ import type { PassedRequest, ProxyProcess, Tunnel } from './proxy-process.ts';
 /** Joins the client of a request to the pod that has accepted the proxy's connection. */
 export function openTunnel(process: ProxyProcess, passed: PassedRequest, accepted: Packet, isUpgrade: boolean): void {
   const { asked, policy, sinceMs } = passed;
+  if (isUpgrade && process.state.known.lacksUpgrades) process.notSimulated('whether the proxy allows an upgrade');
   const tunnel: Tunnel = {
     sockets: [],
     // nginx applies its read timeout between any two reads. Envoy's timeout of a route is for the whole response.

@@ -1,6 +1,6 @@
 /**
  * The words of a script that stand for pointers. Each lays out its structure in memory, and says what a call has left
- * there. They know the structures of x86-64 by themselves, and share no code with the kernel.
+ * there. They define the structures of x86-64 independently, and share no code with the kernel.
  */
 
 import { createHash } from 'node:crypto';

@@ -7,8 +7,8 @@ import type { NetworkHost } from './sockets/network-host.ts';
 export interface Host extends FileHost, NetworkHost {
   readonly hostname: string;
   readonly user: ProcessUser;
-  /** The path of the program that runs. */
-  readonly executable: string;
+  /** The path of the program that runs, if the file system has no link to it in `/proc`. */
+  readonly executable: string | undefined;
   /** The release of Linux that the node claims to run, and its memory. */
   readonly kernelRelease: string;
   readonly memoryBytes: number;

@@ -1,14 +1,16 @@
-/** All that the kernel knows of a process between its steps. It is plain data, so a run can be saved and restored. */
+/** All that the kernel knows of a container's program between its steps. It is plain data, so a run can be saved and restored. */
 
+import type { Caller } from './caller.ts';
 import { errnoOf } from './calls/errors.ts';
 import { initialWaits, settle, type WaitState, wake } from './calls/waits.ts';
-import { type DescriptorTable, makeTable } from './descriptors.ts';
+import { makeTable } from './descriptors.ts';
 import { standardStreams } from './files/disk-files.ts';
 import { type FileMapping, type FileState, initialFiles } from './files/file-state.ts';
 import { initialNetwork, type NetworkState } from './sockets/sockets.ts';
 
 export interface KernelState {
-  readonly descriptors: DescriptorTable;
+  /** The first process. Only a Linux program has others. */
+  readonly process: Caller;
   readonly files: FileState;
   readonly network: NetworkState;
   readonly waits: WaitState;
@@ -18,9 +20,10 @@ export interface KernelState {
 
 /** Returns the state of a process that has only its three standard streams. */
 export function initialKernel(directory = '/'): KernelState {
-  const files = initialFiles(directory);
+  const files = initialFiles();
   const descriptors = makeTable(standardStreams(files));
-  return { descriptors, files, network: initialNetwork(), waits: initialWaits(), mappings: [] };
+  const process = { pid: 1, descriptors, directory, umask: 0o022, user: undefined };
+  return { process, files, network: initialNetwork(), waits: initialWaits(), mappings: [] };
 }
 
 /** Wakes the threads whose sync has ended. */

@@ -1,9 +1,10 @@
 /** The kernel during one step of a process: it makes the calls of its threads, and keeps those that have to wait. */
 
 import { type FileChange, fileCallOf } from '../protocol/files/changes.ts';
-import { CallFailure, fail } from './calls/errors.ts';
+import type { Caller } from './caller.ts';
+import { CallFailure, fail, interrupted, restartable } from './calls/errors.ts';
 import { dropInterest } from './calls/readiness.ts';
-import { isWait, resume, type Sleeper, sleep, type Wait } from './calls/waits.ts';
+import { isWait, type ReadinessWait, resume, type Sleeper, sleep, type Wait } from './calls/waits.ts';
 import { addDescriptor, descriptorAt, removeDescriptor } from './descriptors.ts';
 import { DiskFiles, type WriteListener } from './files/disk-files.ts';
 import { isDiskErrno } from './files/error-words.ts';
@@ -12,6 +13,7 @@ import type { DiskFile } from './files/file-state.ts';
 import { missing } from './files/file-system.ts';
 import { FileTree } from './files/file-tree.ts';
 import { LimitError } from './files/limits.ts';
+import type { ProcessUser } from './files/users.ts';
 import type { Host } from './host.ts';
 import type { KernelState } from './kernel-state.ts';
 import type { OpenFile } from './open-files.ts';
@@ -28,7 +30,8 @@ export class Kernel {
   readonly host: Host;
   readonly state: KernelState;
   readonly network: Network;
-  /** The thread that makes the present call, and how it has waited if it makes that call again. */
+  /** The process and the thread that make the present call, and how that has waited if it makes the call again. */
+  process: Caller;
   thread = 0;
   resumed: Sleeper | undefined;
   readonly #listener: WriteListener;
@@ -43,13 +46,14 @@ export class Kernel {
   constructor(host: Host, state: KernelState, listener: WriteListener) {
     this.host = host;
     this.state = state;
+    this.process = state.process;
     this.network = { host, state: state.network, waits: state.waits };
     this.#listener = listener;
   }
 
   /** The names and inodes of the file system. Most steps need neither these nor `disk`. */
   get tree(): FileTree {
-    this.#tree ??= new FileTree(this.host, this.state.files);
+    this.#tree ??= new FileTree(this.host, this.state.files, () => this.process);
     return this.#tree;
   }
 
@@ -66,10 +70,22 @@ export class Kernel {
     const resumed = resume(this.host, this.state.waits, thread);
     this.thread = thread;
     this.resumed = resumed;
-    const outcome = this.#attempt(work);
+    let outcome: Result | CallFailure | Wait = this.#attempt(work);
+    if (isWait(outcome) && outcome.for === 'readiness' && this.isInterrupted())
+      outcome = endOfInterrupted(outcome) as Result | CallFailure;
     if (isWait(outcome)) this.#sleep(thread, outcome);
     if (resumed?.wait.for === 'readiness' && resumed.wait.held) this.release(resumed.wait.held as OpenFile);
     return outcome;
+  }
+
+  /** Returns whether a signal keeps the present call from waiting. */
+  isInterrupted(): boolean {
+    return false;
+  }
+
+  /** Who the present process acts as. */
+  get user(): ProcessUser {
+    return this.process.user ?? this.host.user;
   }
 
   /** Returns the result or the negated error of a woken thread whose call need not be made again. */
@@ -102,7 +118,7 @@ export class Kernel {
   fileAt(fd: number): OpenFile {
     const wait = this.resumed?.wait;
     const held = wait?.for === 'readiness' ? (wait.held as OpenFile | undefined) : undefined;
-    const file = held ?? descriptorAt(this.state.descriptors, fd).file;
+    const file = held ?? descriptorAt(this.process.descriptors, fd).file;
     if (file.kind === 'disk') this.tree.refresh(file.inode);
     return file;
   }
@@ -115,13 +131,13 @@ export class Kernel {
 
   /** Gives a file the lowest free descriptor. @throws CallFailure */
   add(file: OpenFile, closesOnExec = false): number {
-    return addDescriptor(this.state.descriptors, file, closesOnExec);
+    return addDescriptor(this.process.descriptors, file, closesOnExec);
   }
 
   /** Closes a descriptor. Any descriptor of a file takes the process's locks on it along. @throws CallFailure */
   close(fd: number): void {
-    const file = removeDescriptor(this.state.descriptors, fd);
-    if (file.kind === 'disk') releaseLocks(this.state.files, file, undefined);
+    const file = removeDescriptor(this.process.descriptors, fd);
+    if (file.kind === 'disk') releaseLocks(this.state.files, file, this.process.pid);
     this.release(file);
   }
 
@@ -144,7 +160,7 @@ export class Kernel {
     const inode = isOpen ? this.diskFileAt(fd, 'Not a directory').inode : undefined;
     if (inode !== undefined && inode.status.type !== 'directory') fail('Not a directory');
     if (inode?.isLinked === false) fail(missing);
-    const path = name.startsWith('/') ? name : `${inode?.path ?? this.state.files.directory}/${name}`;
+    const path = name.startsWith('/') ? name : `${inode?.path ?? this.process.directory}/${name}`;
     return path.replace(/\/(\.?\/)+/g, '/');
   }
 
@@ -174,4 +190,9 @@ export class Kernel {
     if (files.hasOtherLocks || hasOtherNames) reportLocks(this.tree);
     return isKilled;
   }
+}
+
+/** Returns how a call ends that a signal keeps from waiting. One with a timeout is never made again. */
+function endOfInterrupted({ doneBytes, untilMs }: ReadinessWait): number | CallFailure {
+  return doneBytes || (Number.isFinite(untilMs) ? interrupted : restartable);
 }

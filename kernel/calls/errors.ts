@@ -5,9 +5,13 @@ const numbers = {
   'Operation not permitted': 1,
   'No such file or directory': 2,
   'No such process': 3,
+  'Interrupted system call': 4,
   'Input/output error': 5,
   'No such device or address': 6,
+  'Argument list too long': 7,
+  'Exec format error': 8,
   'Bad file descriptor': 9,
+  'No child processes': 10,
   'Resource temporarily unavailable': 11,
   'Cannot allocate memory': 12,
   'Permission denied': 13,
@@ -31,6 +35,7 @@ const numbers = {
   'Function not implemented': 38,
   'Directory not empty': 39,
   'Too many levels of symbolic links': 40,
+  'Identifier removed': 43,
   'Socket operation on non-socket': 88,
   'Destination address required': 89,
   'Message too long': 90,
@@ -51,6 +56,8 @@ const numbers = {
   'No route to host': 113,
   'Operation already in progress': 114,
   'Operation now in progress': 115,
+  /** ERESTARTSYS, which no program sees. */
+  'Interrupted system call should be restarted': 512,
 } as const;
 
 export type CallError = keyof typeof numbers;
@@ -68,6 +75,10 @@ export class CallFailure {
 
 /** What a call returns that would have to wait, and may not. Throwing it would cost more than the call. */
 export const wouldBlock = new CallFailure('Resource temporarily unavailable');
+
+/** How a call ends when a signal comes. With `SA_RESTART`, one that is `restartable` is made again after the handler. */
+export const interrupted = new CallFailure('Interrupted system call');
+export const restartable = new CallFailure('Interrupted system call should be restarted');
 
 export function errnoOf(error: CallError): number {
   return numbers[error];

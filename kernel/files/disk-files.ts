@@ -2,7 +2,7 @@
 
 import type { FileChange } from '../../protocol/files/changes.ts';
 import type { ByteRange } from '../../protocol/files/file-content.ts';
-import { bytesWithBlocks, emptyFile, readPages } from '../../protocol/files/pages.ts';
+import { bytesWithBlocks, emptyFile } from '../../protocol/files/pages.ts';
 import { check, fail, refuse } from '../calls/errors.ts';
 import { newDescription } from '../calls/readiness.ts';
 import type { Wait } from '../calls/waits.ts';
@@ -89,7 +89,7 @@ export class DiskFiles {
     }
     if (this.#tree.mountOf(path).volume !== undefined) this.#tree.noteRead(path);
     const count = Math.max(0, Math.min(into.length, content.size - (at ?? file.position)));
-    readPages(content, at ?? file.position, into.subarray(0, count));
+    this.#tree.readContent(file.inode, at ?? file.position, into.subarray(0, count));
     if (at === undefined) file.position += count;
     return count;
   }

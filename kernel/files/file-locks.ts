@@ -66,8 +66,8 @@ export function unlock(state: FileState, range: HeldLock): void {
   state.hasOtherLocks = true;
 }
 
-/** Ends the locks of a file that an open file owns, or else those that the process owns. */
-export function releaseLocks(state: FileState, { inode }: DiskFile, owner: DiskFile | undefined): void {
+/** Ends the locks of a file that an open file or a process owns. */
+export function releaseLocks(state: FileState, { inode }: DiskFile, owner: HeldLock['owner']): void {
   for (const lock of state.locks) if (lock.inode === inode && lock.owner === owner) unlock(state, lock);
 }
 

@@ -4,6 +4,7 @@ import type { PagedFile } from '../../protocol/files/file-content.ts';
 import type { FileLock } from '../../protocol/files/locks.ts';
 import type { Description } from '../calls/readiness.ts';
 import type { Inode } from './inodes.ts';
+import type { ProcessUser } from './users.ts';
 
 /** A file, whatever its name is by now. */
 export interface KnownInode {
@@ -34,8 +35,8 @@ export interface DiskFile extends Description {
 
 export interface HeldLock extends FileLock {
   readonly inode: KnownInode;
-  /** Undefined for a lock of the whole process. */
-  readonly owner: DiskFile | undefined;
+  /** An open file, or the number of a process. */
+  readonly owner: DiskFile | number;
 }
 
 /** A part of a process's memory from `mmap`. */
@@ -48,12 +49,17 @@ export interface FileMapping {
   readonly inode: KnownInode | undefined;
 }
 
+/** What the file system knows of the process that calls it. */
+export interface FileCaller {
+  umask: number;
+  /** Undefined while it is the container's user. */
+  user: ProcessUser | undefined;
+}
+
 export interface FileState {
   /** The inodes that the process has met, by their paths. */
   readonly inodes: Map<string, KnownInode>;
   inodeCount: number;
-  directory: string;
-  umask: number;
   locks: HeldLock[];
   /** Whether they have changed since the node was told. */
   hasOtherLocks: boolean;
@@ -65,12 +71,10 @@ export interface FileState {
   readonly reads: Map<string, { readonly firstMs: number; lastMs: number }>;
 }
 
-export function initialFiles(directory: string): FileState {
+export function initialFiles(): FileState {
   return {
     inodes: new Map(),
     inodeCount: 0,
-    directory,
-    umask: 0o022,
     locks: [],
     hasOtherLocks: false,
     wanted: new Map(),

@@ -44,7 +44,7 @@ export function statusOf(tree: FileTree, { number, path, isLinked, status, conte
     uid,
     gid,
     size: type === 'file' ? content.size : status.size,
-    blocks: 8 * Math.ceil(content.storedBytes / pageBytes),
+    blocks: 8 * Math.ceil((status.source === undefined ? content.storedBytes : content.size) / pageBytes),
     modifiedMs,
   };
 }

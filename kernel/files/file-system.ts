@@ -10,6 +10,7 @@ import {
   zeros,
 } from '../../protocol/files/file-content.ts';
 import { pageBytes, textOf } from '../../protocol/files/pages.ts';
+import { copyFromImage, type MountedImage, stepFrom } from './image-files.ts';
 import { isSystemImage } from './image-users.ts';
 import {
   type FileError,
@@ -22,8 +23,8 @@ import {
   setgidBit,
   stickyBit,
 } from './inodes.ts';
-import { isInMemory, joinPath, type MountPoint, mountAt } from './mounts.ts';
-import { type ContainerUser, containerUser } from './users.ts';
+import { isInMemory, joinPath, type MountPoint, mountAt, parentOf } from './mounts.ts';
+import { type ContainerUser, containerUser, type ProcessUser } from './users.ts';
 
 /** Where a path leads. */
 interface Found {
@@ -58,6 +59,8 @@ export class FileSystem {
   listedCount = 0;
   /** By how much the calls have made the large files in memory grow. */
   addedMemoryBytes = 0;
+  /** Returns the user of the present call, if that is not the container's. */
+  userOf: (() => ProcessUser | undefined) | undefined;
   /** The directories that paths have led through, if the store is exclusive. */
   #directories: Map<string, Inode> | undefined;
 
@@ -65,8 +68,8 @@ export class FileSystem {
     this.store = store;
   }
 
-  get user(): ContainerUser {
-    return containerUser(this.store.config, this.store.image);
+  get user(): ProcessUser & Partial<ContainerUser> {
+    return this.userOf?.() ?? containerUser(this.store.config, this.store.image);
   }
 
   /** Follows a path. Only a link at its end is not followed, if `isLink`. */
@@ -210,7 +213,8 @@ export class FileSystem {
 
   /** Returns whether a real container may have something at a path where this one has nothing. */
   mayExist(given: string): boolean {
-    const { config } = this.store;
+    const { config, realImage } = this.store;
+    if (realImage !== undefined) return false;
     const { path, parent } = this.#walk(given);
     const { kind, volume } = mountAt(config, path);
     if (parent === undefined || kind === 'config' || kind === 'secret' || path.startsWith('/dev/shm/')) return false;
@@ -231,7 +235,7 @@ export class FileSystem {
     for (let links = 0; names.length > 0;) {
       const name = names.shift() ?? '';
       if (name === '' || name === '.') continue;
-      const next = name === '..' ? parentOf(at) : joinPath(at, name);
+      const next = stepFrom(this.store.realImage, at, name);
       if (inode.type !== 'directory') return { path: next, error: 'Not a directory' };
       if (!this.#permits(at, inode, 'x')) return { path: next, error: denied };
       const found = this.#inodeAt(next);
@@ -280,6 +284,8 @@ export class FileSystem {
 
   #contentOf({ path, inode }: Found): FileContent | undefined {
     if (inode?.type !== 'file') return undefined;
+    if (inode.source !== undefined)
+      return copyFromImage(this.store.realImage as MountedImage, inode.source, inode.size);
     return this.store.read(inode.key ?? path) ?? mountAt(this.store.config, path).file;
   }
 
@@ -325,7 +331,7 @@ export class FileSystem {
   /** Makes what is not there yet. Directories on the way that a real container may have are taken to exist. */
   #create({ path, error, parent }: Found, made: Pick<Inode, 'type' | 'mode' | 'target'>, content?: string) {
     if (parent === undefined) return error;
-    const { uid, gid, isAssumed } = this.user;
+    const { uid, gid, isAssumed = false } = this.user;
     const directories = parent.names.slice(0, -1);
     const first = joinPath(parent.path, directories[0]);
     if (directories.length > 0 && !this.mayExist(first)) {
@@ -379,9 +385,4 @@ export class FileSystem {
     for (const name of names) this.#move(joinPath(from, name), joinPath(to, name));
     this.#erase(from);
   }
-}
-
-/** Returns the directory of a path. */
-export function parentOf(path: string): string {
-  return path.slice(0, path.lastIndexOf('/')) || '/';
 }

@@ -8,14 +8,15 @@ import {
   withEdit,
 } from '../../protocol/files/changes.ts';
 import { isSizeOnly } from '../../protocol/files/file-content.ts';
-import { bytesWithBlocks, emptyFile, pagesOf } from '../../protocol/files/pages.ts';
+import { bytesWithBlocks, emptyFile, pagesOf, readPages, withSize } from '../../protocol/files/pages.ts';
 import { check, fail } from '../calls/errors.ts';
 import { withAuthority } from './authority.ts';
 import type { FileHost } from './file-host.ts';
-import type { FileState, KnownInode } from './file-state.ts';
-import { type FileSystem, missing, parentOf } from './file-system.ts';
+import type { FileCaller, FileState, KnownInode } from './file-state.ts';
+import { type FileSystem, missing } from './file-system.ts';
+import { copyFromImage, type MountedImage } from './image-files.ts';
 import { formatAttributes, type Inode, inodeAt } from './inodes.ts';
-import { isKernelFile, mountAt } from './mounts.ts';
+import { isKernelFile, mountAt, parentOf } from './mounts.ts';
 
 /** The largest file of ext4. */
 const fileBytesMax = 2 ** 44;
@@ -26,14 +27,16 @@ export class FileTree {
   readonly state: FileState;
   readonly changes: FileChange[] = [];
   #system: FileSystem | undefined;
+  readonly #callerOf: () => FileCaller;
 
-  constructor(host: FileHost, state: FileState) {
+  constructor(host: FileHost, state: FileState, callerOf: () => FileCaller) {
+    this.#callerOf = callerOf;
     this.host = host;
     this.state = state;
   }
 
   get system(): FileSystem {
-    this.#system ??= this.host.fileSystem();
+    this.#system ??= Object.assign(this.host.fileSystem(), { userOf: () => this.#callerOf().user });
     return this.#system;
   }
 
@@ -70,7 +73,7 @@ export class FileTree {
     const make = () => ({ number: ++state.inodeCount, path, isLinked: true, status, content: emptyFile });
     const inode = state.inodes.getOrInsertComputed(path, make);
     const { volume, isReadOnly, type } = this.mountOf(path);
-    if (status.type !== 'file' || volume !== undefined || !(isReadOnly || type === 'proc'))
+    if (status.type !== 'file' || (volume ?? status.source) !== undefined || !(isReadOnly || type === 'proc'))
       return this.#load(inode, status);
     // The kubelet replaces its files, and the kernel makes its own anew. Who has one open keeps what it had.
     const content = pagesOf(withAuthority(given, this.system.read(given)) ?? '');
@@ -92,11 +95,17 @@ export class FileTree {
     return inode;
   }
 
+  /** Fills a buffer from a place in a file. */
+  readContent({ status: { source }, content }: KnownInode, at: number, into: Buffer): void {
+    if (source === undefined) readPages(content, at, into);
+    else this.system.store.realImage?.read(source, at, into);
+  }
+
   /** Makes an empty file, a directory, the name of a socket, or a link to `target`. */
   make(given: string, type: Inode['type'], mode: number, target?: string): void {
     const { system } = this;
     const { path } = this.#findPlace(given, type !== 'file');
-    const masked = mode & 0o7777 & ~this.state.umask;
+    const masked = mode & 0o7777 & ~this.#callerOf().umask;
     if (type === 'file') check(system.write(path, '', masked));
     else if (type === 'socket') check(system.makeSocket(path, masked));
     else check(system.make(path, type === 'link' ? 0o777 : masked, target));
@@ -160,10 +169,14 @@ export class FileTree {
 
   /** Writes to a file, sets its size, or gives it blocks. */
   edit(inode: KnownInode, edit: ContentEdit): void {
-    const content = withEdit(inode.content, edit);
+    const { source, size } = inode.status;
+    const isCopied = source !== undefined && !(edit.do === 'resize' && edit.size === 0);
+    const before = isCopied ? copyFromImage(this.system.store.realImage as MountedImage, source, size) : inode.content;
+    const content = withEdit(before, edit);
     if (content.size > fileBytesMax) fail('File too large');
     const { path } = inode;
-    const status = { ...inode.status, size: content.size, modifiedMs: Math.floor(this.system.store.now()) };
+    const modifiedMs = Math.floor(this.system.store.now());
+    const status = { ...inode.status, size: content.size, modifiedMs, source: undefined };
     if (inode.isLinked) {
       check(this.system.update(path, status, content));
       const attributes = formatAttributes(status);
@@ -183,6 +196,11 @@ export class FileTree {
   #load(inode: KnownInode, status: Inode): KnownInode {
     inode.status = status;
     if (status.type !== 'file') return inode;
+    if (status.source !== undefined) {
+      // Its bytes stay in the real file.
+      if (inode.content.size !== status.size) inode.content = withSize(emptyFile, status.size);
+      return inode;
+    }
     const stored = this.system.store.read(inode.path) ?? this.mountOf(inode.path).file ?? '';
     if (stored === inode.text) return inode;
     const content = pagesOf(stored);

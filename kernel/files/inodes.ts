@@ -6,6 +6,7 @@ import { type FileContent, sizeOfContent } from '../../protocol/files/file-conte
 import type { ContainerConfig } from '../../protocol/messages/cri.ts';
 import { folderPath } from '../../protocol/messages/volume-files.ts';
 import { toRfc3339 } from '../../protocol/time.ts';
+import type { MountedImage } from './image-files.ts';
 import { itemAt, joinPath, type MountPoint, mountAt, mountPointsOf, pathBelow, pathsInContainer } from './mounts.ts';
 
 /** Why Linux refuses something with a file. */
@@ -27,6 +28,8 @@ export type FileError =
 export interface FileStore {
   readonly config: ContainerConfig;
   readonly image: ContainerProgram;
+  /** With this, nothing about the image is assumed. */
+  readonly realImage?: MountedImage;
   /** When the container started, and the time now, in ms since the epoch. */
   readonly startedAt: number;
   now(): number;
@@ -69,6 +72,8 @@ export interface Inode extends Omit<FileStatus, 'type'> {
   readonly isAssumed?: boolean;
   /** The key of its content, where that is not its path. */
   readonly key?: string;
+  /** The real file that has its content, as long as it is the image's. */
+  readonly source?: string | undefined;
 }
 
 export const setgidBit = 0o2000;
@@ -152,6 +157,7 @@ function storedInode(store: FileStore, mount: MountPoint, path: string): Inode |
     const isKnown = systemFile.test(path) || (isOfImage && /^\/etc\/(passwd|group)$/.test(path));
     return rootOwned(store, 'file', isLog ? 0o666 : 0o644, !isKnown, size);
   }
+  if (store.realImage !== undefined && mount.path === '/') return imageInode(store, store.realImage, path);
   if (device.test(path)) return rootOwned(store, 'device', 0o666);
   if (mount.volume !== undefined) {
     const { volume, subPath, kind, type } = mount;
@@ -172,6 +178,17 @@ function storedInode(store: FileStore, mount: MountPoint, path: string): Inode |
   const isWorking = pathBelow(path, store.config.workingDir ?? '') !== undefined;
   const isDirectory = isWorking || store.hasBelow(path) || isAboveMount(store, path);
   return isDirectory ? rootOwned(store, 'directory', 0o755, true) : undefined;
+}
+
+/** The runtime makes the directories that mounts and the working directory need. */
+function imageInode(store: FileStore, image: MountedImage, path: string): Inode | undefined {
+  const entry = image.entryAt(path);
+  if (entry !== undefined) return entry;
+  const isMade =
+    pathBelow(path, store.config.workingDir ?? '') !== undefined ||
+    isAboveMount(store, path) ||
+    image.movedMounts.keys().some((place) => pathBelow(path, place) !== undefined);
+  return isMade ? rootOwned(store, 'directory', 0o755) : undefined;
 }
 
 function isAboveMount({ config }: FileStore, path: string): boolean {
@@ -221,7 +238,10 @@ export function namesAt(store: FileStore, keys: readonly string[], directory: st
   const made = mountPointsOf(config).flatMap(({ path, volume, subPath = '' }) =>
     volume === undefined ? path : pathsInContainer(config, volume, subPath),
   );
-  for (const paths of [keys, made, imageDirectories.keys()])
+  const { realImage } = store;
+  for (const name of realImage?.namesAt(directory) ?? []) names.add(name);
+  const others = [...(realImage?.movedMounts.keys() ?? []), ...(realImage ? [config.workingDir ?? ''] : [])];
+  for (const paths of [keys, made, others, imageDirectories.keys()])
     for (const path of paths) names.add(pathBelow(from, path)?.split('/', 1)[0] ?? '');
   return [...names].filter((name) => !/^\0?$/.test(name) && inodeAt(store, joinPath(directory, name))).sort();
 }

@@ -146,3 +146,8 @@ export function mountTable(config: ContainerConfig): string {
 export function isKernelFile(path: string): boolean {
   return /^\/(proc|sys)\//.test(path);
 }
+
+/** Returns the directory of a path. */
+export function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf('/')) || '/';
+}

@@ -52,7 +52,7 @@ export const descriptorCalls: CallTable = {
 /** Gives two new files descriptors, and writes those to an address. */
 export function addPair(k: LinuxKernel, into: number, files: readonly OpenFile[], flags: number): void {
   k.memory.read(into, 8);
-  if (k.state.descriptors.open.size + files.length > descriptorsMax) fail('Too many open files');
+  if (k.process.descriptors.open.size + files.length > descriptorsMax) fail('Too many open files');
   const descriptors = files.map((file) => k.add(file, (flags & closeOnExec) !== 0));
   k.setInts(into, descriptors);
 }
@@ -64,7 +64,7 @@ function openPipe(k: LinuxKernel, into: number, flags: number): void {
 }
 
 function duplicate(k: LinuxKernel, fd: number, to: number, flags: number): number {
-  const { descriptors } = k.state;
+  const { descriptors } = k.process;
   if (fd === to || flags & ~closeOnExec) fail('Invalid argument');
   if (to >>> 0 >= descriptorsMax) fail('Bad file descriptor');
   const file = k.fileAt(fd);
@@ -82,7 +82,7 @@ const fcntlCommands: Readonly<Record<number, string>> = {
 };
 
 function fcntl(k: LinuxKernel, fd: number, number: number, value: number): CallOutcome {
-  const { descriptors } = k.state;
+  const { descriptors } = k.process;
   const file = k.fileAt(fd);
   const command = fcntlCommands[number] ?? refuse(k.host, `the command ${number} of fcntl`, 'Invalid argument');
   switch (command) {
@@ -125,7 +125,7 @@ function lockRange(k: LinuxKernel, file: DiskFile, command: string, at: number):
   const start = base + offset + Math.min(length, 0);
   const end = length === 0 ? Number.MAX_SAFE_INTEGER : base + offset + Math.max(length, 0);
   if (start < 0 || type === undefined) fail('Invalid argument');
-  const owner = command.startsWith('OFD') ? file : undefined;
+  const owner = command.startsWith('OFD') ? file : k.process.pid;
   const lock = { kind: 'fcntl', inode, owner, isExclusive: type === 'write', start, end } as const;
   if (command.endsWith('GETLK')) {
     if (k.tree.mountOf(inode.path).volume) k.host.notSimulated('F_GETLK for the locks of other containers');
@@ -135,7 +135,7 @@ function lockRange(k: LinuxKernel, file: DiskFile, command: string, at: number):
     if (other !== undefined) {
       writeNumber(answer, 8, other.start);
       writeNumber(answer, 16, other.end === Number.MAX_SAFE_INTEGER ? 0 : other.end - other.start);
-      answer.writeInt32LE(other.owner ? -1 : 1, 24);
+      answer.writeInt32LE(typeof other.owner === 'number' ? other.owner : -1, 24);
     }
     k.setBytes(at, answer);
   } else if (type === 'none') unlock(files, lock);
@@ -160,7 +160,7 @@ function ioctl(k: LinuxKernel, fd: number, number: number, at: number): void {
   const request = ioctlRequests.get(number) ?? refuse(k.host, `the ioctl 0x${number.toString(16)}`, error);
   if (request === 'FIONREAD') k.setInts(at, [unreadBytesOf(file) ?? fail(error)]);
   else if (request === 'FIONBIO') file.flags = (file.flags & ~nonBlocking) | (k.int(at) === 0 ? 0 : nonBlocking);
-  else if (request.endsWith('CLEX')) descriptorAt(k.state.descriptors, fd).closesOnExec = request === 'FIOCLEX';
+  else if (request.endsWith('CLEX')) descriptorAt(k.process.descriptors, fd).closesOnExec = request === 'FIOCLEX';
   else fail(error);
 }
 

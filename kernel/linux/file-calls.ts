@@ -18,7 +18,7 @@ const emptyPath = 0x1000;
 export const fileCalls: CallTable = {
   openat(k, fd, at, flags, mode) {
     // Without a free descriptor, no file is made.
-    freeDescriptor(k.state.descriptors);
+    freeDescriptor(k.process.descriptors);
     return k.add(k.disk.open(pathAt(k, fd, at), flags, mode), (flags & openFlags.closeOnExec) !== 0);
   },
   lseek: (k, fd, offset, whence) => k.disk.seek(k.diskFileAt(fd, 'Illegal seek'), offset, whence),
@@ -66,6 +66,7 @@ export const fileCalls: CallTable = {
   mkdirat: (k, fd, at, mode) => k.tree.make(pathAt(k, fd, at), 'directory', mode),
   symlinkat: (k, targetAt, fd, at) => k.tree.make(pathAt(k, fd, at), 'link', 0, k.memory.readText(targetAt)),
   unlinkat: (k, fd, at, flags) => k.tree.remove(pathAt(k, fd, at), (flags & removesDirectory) !== 0),
+  renameat: (k, fd, at, toFd, toAt) => k.tree.rename(pathAt(k, fd, at), pathAt(k, toFd, toAt)),
   renameat2(k, fd, at, toFd, toAt, flags) {
     // 1 is RENAME_NOREPLACE.
     if (flags > 1) refuse(k.host, 'exchanging two files', 'Invalid argument');
@@ -73,8 +74,8 @@ export const fileCalls: CallTable = {
   },
   readlinkat(k, fd, at, into, size) {
     if (size <= 0) fail('Invalid argument');
-    const isOwn = k.memory.readText(at) === '/proc/self/exe';
-    const target = isOwn ? k.host.executable : inodeAt(k, fd, at, noFollow).status.target;
+    const own = k.memory.readText(at) === '/proc/self/exe' ? k.host.executable : undefined;
+    const target = own ?? inodeAt(k, fd, at, noFollow).status.target;
     return k.setBytes(into, Buffer.from(target ?? fail('Invalid argument')).subarray(0, size));
   },
   getdents64: listDirectory,
@@ -100,14 +101,14 @@ export const fileCalls: CallTable = {
     if (ns !== omit) k.tree.change(inode, { modifiedMs: ns === now ? k.host.now() : seconds * 1000 + ns / 1e6 });
   },
   getcwd(k, into, size) {
-    const path = Buffer.from(`${k.state.files.directory}\0`);
+    const path = Buffer.from(`${k.process.directory}\0`);
     return path.length > size ? fail('Numerical result out of range') : k.setBytes(into, path);
   },
   chdir: (k, at) => enter(k, inodeAt(k, workingDirectory, at)),
   fchdir: (k, fd) => enter(k, k.diskFileAt(fd, 'Not a directory').inode),
-  umask({ state: { files } }, mask) {
-    const { umask } = files;
-    files.umask = mask & 0o777;
+  umask({ process }, mask) {
+    const { umask } = process;
+    process.umask = mask & 0o777;
     return umask;
   },
 };
@@ -151,9 +152,9 @@ function listDirectory(k: LinuxKernel, fd: number, at: number, room: number): nu
 }
 
 /** Pipes, sockets and the others are on devices of their own, which no mount has. */
-function statusOfFile({ tree, host }: LinuxKernel, file: OpenFile): InodeStatus {
+function statusOfFile({ tree, user }: LinuxKernel, file: OpenFile): InodeStatus {
   if (file.kind === 'disk') return statusOf(tree, file.inode);
-  const { uid, gid } = host.user;
+  const { uid, gid } = user;
   const empty = { links: 1, uid, gid, size: 0, blocks: 0, modifiedMs: 0 };
   if (file.kind === 'pipe')
     return { ...empty, device: 253, number: file.pipe.number, mode: (fileTypes.pipe << 12) | 0o600 };
@@ -192,5 +193,5 @@ function ownerOf(uid: number, gid: number) {
 }
 
 function enter(k: LinuxKernel, { path, status }: KnownInode): void {
-  k.state.files.directory = status.type === 'directory' ? path : fail('Not a directory');
+  k.process.directory = status.type === 'directory' ? path : fail('Not a directory');
 }

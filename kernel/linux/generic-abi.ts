@@ -38,13 +38,18 @@ const shared = `
   futex_waitv set_mempolicy_home_node cachestat fchmodat2`;
 const [firstNames = [], sharedNames = []] = [first, shared].map((text) => text.trim().split(/\s+/));
 
+/** Returns the name of one of the newest calls, or undefined if Linux has no such call. */
+export function sharedNameOf(number: number): string | undefined {
+  return sharedNames[number - sharedFrom];
+}
+
 export const genericAbi: Abi = {
   // Whatever a program is built for, the nodes are what most real ones are.
   machine: 'x86_64',
   status: { bytes: 128, mode: 16, links: 20, uid: 24, gid: 28 },
   epollEventBytes: 16,
   nameOf(number) {
-    const name = firstNames[number] ?? sharedNames[number - sharedFrom] ?? '-';
+    const name = firstNames[number] ?? sharedNameOf(number) ?? '-';
     if (name === 'riscv_hwprobe') return undefined;
     return name === '-' ? `number ${number}` : name;
   },

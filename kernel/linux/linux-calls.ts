@@ -4,23 +4,41 @@ import { CallFailure, fail, refuse } from '../calls/errors.ts';
 import type { Wait } from '../calls/waits.ts';
 import { descriptorCalls } from './descriptor-calls.ts';
 import { fileCalls } from './file-calls.ts';
-import type { LinuxCall, LinuxKernel } from './linux-kernel.ts';
+import type { CallTable, LinuxCall, LinuxKernel } from './linux-kernel.ts';
+import { olderCalls } from './older-calls.ts';
 import { processCalls } from './process-calls.ts';
 import { readinessCalls } from './readiness-calls.ts';
 import { socketCalls } from './socket-calls.ts';
 import { optionCalls } from './socket-options.ts';
 import { transferCalls } from './transfer-calls.ts';
 
+/** The calls that every runtime has. */
 const tables = [descriptorCalls, transferCalls, fileCalls, socketCalls, optionCalls, readinessCalls, processCalls];
-const calls: ReadonlyMap<string, LinuxCall> = new Map(tables.flatMap((table) => Object.entries(table)));
 
 /** Makes a call for a thread. Returns its result, a negated error, or what the thread waits for before it calls again. */
-export function callLinux(kernel: LinuxKernel, thread: number, number: number, args: readonly number[]): number | Wait {
-  const outcome = kernel.takeResult(thread) ?? kernel.call(thread, () => callOf(kernel, number)(kernel, ...args) ?? 0);
-  return outcome instanceof CallFailure ? -outcome.errno : outcome;
+export type CallEntry<Kernel> = (
+  kernel: Kernel,
+  thread: number,
+  number: number,
+  args: readonly number[],
+) => number | Wait;
+
+/** Returns the way into a kernel that has further calls, or its own version of some. */
+export function callEntryWith<Kernel extends LinuxKernel>(added: readonly CallTable<Kernel>[]): CallEntry<Kernel> {
+  const calls = new Map<string, LinuxCall<Kernel>>([...tables, ...added].flatMap((table) => Object.entries(table)));
+  const make = (kernel: Kernel, name: string, args: readonly number[]): ReturnType<LinuxCall> => {
+    const call = calls.get(name);
+    if (call !== undefined) return call(kernel, ...args);
+    const [a = 0, b = 0, c = 0] = args;
+    const [newer, ...rest] = olderCalls[name]?.(a, b, c) ?? refuse(kernel.host, `the system call ${name}`);
+    return make(kernel, newer, rest);
+  };
+  return (kernel, thread, number, args) => {
+    const outcome =
+      kernel.takeResult(thread) ??
+      kernel.call(thread, () => make(kernel, kernel.abi.nameOf(number) ?? fail('Function not implemented'), args) ?? 0);
+    return outcome instanceof CallFailure ? -outcome.errno : outcome;
+  };
 }
 
-function callOf({ abi, host }: LinuxKernel, number: number): LinuxCall {
-  const name = abi.nameOf(number) ?? fail('Function not implemented');
-  return calls.get(name) ?? refuse(host, `the system call ${name}`);
-}
+export const callLinux = callEntryWith<LinuxKernel>([]);

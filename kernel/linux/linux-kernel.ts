@@ -1,5 +1,6 @@
 /** The kernel as the calls of Linux see it during one step: with the memory and the architecture of its program. */
 
+import { refuse } from '../calls/errors.ts';
 import type { CallOutcome } from '../calls/waits.ts';
 import { Kernel } from '../kernel.ts';
 import type { Abi } from './abi.ts';
@@ -7,8 +8,8 @@ import type { Memory } from './memory.ts';
 
 /** A system call. Without a result, it returns 0. @throws CallFailure */
 // biome-ignore lint/suspicious/noConfusingVoidType: most calls return the result of a function that has none
-export type LinuxCall = (kernel: LinuxKernel, ...args: number[]) => CallOutcome | void;
-export type CallTable = Readonly<Record<string, LinuxCall>>;
+export type LinuxCall<Kernel = LinuxKernel> = (kernel: Kernel, ...args: number[]) => CallOutcome | void;
+export type CallTable<Kernel = LinuxKernel> = Readonly<Record<string, LinuxCall<Kernel>>>;
 
 /** A hint that changes nothing that a program can rely on. */
 export const hint: LinuxCall = () => 0;
@@ -23,7 +24,12 @@ export abstract class LinuxKernel extends Kernel {
   /** Sends the process a signal. */
   abstract raise(signal: number): void;
   /** Ends the process. */
-  abstract exit(code: number): never;
+  abstract exit(code: number): void;
+
+  /** Gives the thread the mask of signals at an address, until its call returns. */
+  maskDuringCall(_at: number): void {
+    refuse(this.host, 'waiting with a mask of signals');
+  }
 
   /** Reads and writes numbers of 64 bits. */
   numbers(at: number, count: number): number[] {

@@ -1,6 +1,6 @@
 /** The calls with which a thread waits for several descriptors: poll, select and epoll. */
 
-import { fail, refuse } from '../calls/errors.ts';
+import { fail } from '../calls/errors.ts';
 import { alwaysReported, type Epoll, pollEvents } from '../calls/readiness.ts';
 import type { CallOutcome } from '../calls/waits.ts';
 import { descriptorsMax } from '../descriptors.ts';
@@ -31,13 +31,13 @@ const selectedEvents = [pollEvents.in | alwaysReported, pollEvents.out | pollEve
 export const readinessCalls: CallTable = {
   poll: (k, at, count, ms) => poll(k, at, count, timeoutOf(ms)),
   ppoll(k, at, count, timeAt, maskAt) {
-    checkMask(k, maskAt);
+    useMask(k, maskAt);
     return poll(k, at, count, timeoutAt(k, timeAt, 1e9));
   },
   select: (k, count, readAt, writeAt, urgentAt, timeAt) =>
     select(k, count, [readAt, writeAt, urgentAt], timeoutAt(k, timeAt, 1e6)),
   pselect6(k, count, readAt, writeAt, urgentAt, timeAt, maskPairAt) {
-    if (maskPairAt !== 0) checkMask(k, k.numbers(maskPairAt, 1)[0] ?? 0);
+    if (maskPairAt !== 0) useMask(k, k.numbers(maskPairAt, 1)[0] ?? 0);
     return select(k, count, [readAt, writeAt, urgentAt], timeoutAt(k, timeAt, 1e9));
   },
   epoll_create: (k, size) => (size > 0 ? k.add(makeEpoll()) : fail('Invalid argument')),
@@ -56,13 +56,13 @@ export const readinessCalls: CallTable = {
   },
   epoll_wait: awaitEvents,
   epoll_pwait(k, fd, into, countMax, ms, maskAt) {
-    checkMask(k, maskAt);
+    useMask(k, maskAt);
     return awaitEvents(k, fd, into, countMax, ms);
   },
 };
 
-function checkMask({ host }: LinuxKernel, maskAt: number): void {
-  if (maskAt !== 0) refuse(host, 'waiting with a mask of signals');
+function useMask(k: LinuxKernel, maskAt: number): void {
+  if (maskAt !== 0) k.maskDuringCall(maskAt);
 }
 
 function timeoutOf(ms: number): number {
@@ -70,7 +70,7 @@ function timeoutOf(ms: number): number {
 }
 
 /** Reads a time in seconds and in parts of a second, as ms. */
-function timeoutAt(k: LinuxKernel, at: number, partsPerSecond: number): number {
+export function timeoutAt(k: LinuxKernel, at: number, partsPerSecond: number): number {
   if (at === 0) return forever;
   const [seconds = 0, parts = 0] = k.numbers(at, 2);
   if (seconds < 0 || parts < 0 || parts >= 1e9) fail('Invalid argument');
@@ -84,7 +84,7 @@ function poll(k: LinuxKernel, at: number, count: number, timeoutMs: number): Cal
   let readyCount = 0;
   for (let i = 0; i < entries.length; i += pollEntryBytes) {
     const fd = entries.readInt32LE(i);
-    const file = k.state.descriptors.open.get(fd)?.file;
+    const file = k.process.descriptors.open.get(fd)?.file;
     let events = fd < 0 ? 0 : pollEvents.invalid;
     if (file !== undefined) {
       events = readinessOf(file) & (entries.readUInt16LE(i + 4) | alwaysReported);

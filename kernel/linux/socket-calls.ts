@@ -126,7 +126,7 @@ function accept(k: LinuxKernel, fd: number, into: number, sizeAt: number, flags:
   if (flags & ~typeFlags) fail('Invalid argument');
   if (listener.kind === 'udp') fail('Operation not supported');
   // Without a free descriptor, the connection stays in the queue.
-  freeDescriptor(k.state.descriptors);
+  freeDescriptor(k.process.descriptors);
   const socket = listener.kind === 'tcp' ? acceptTcp(k.network, listener) : acceptUnix(k.network, listener);
   if (socket === undefined) {
     const outcome = block(k, listener, 'receive');

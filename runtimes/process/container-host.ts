@@ -45,7 +45,7 @@ export class ContainerHost implements Host {
   get user() {
     return this.#process.user;
   }
-  get executable() {
+  get executable(): string | undefined {
     return this.#process.argv0.replace(/^\/?/, '/');
   }
   get kernelRelease() {

@@ -1,7 +1,8 @@
 /** The simulated programs that make, copy, move and remove files. */
 
-import { type FileSystem, missing, parentOf } from '../../../kernel/files/file-system.ts';
+import { type FileSystem, missing } from '../../../kernel/files/file-system.ts';
 import type { FileError, Inode } from '../../../kernel/files/inodes.ts';
+import { parentOf } from '../../../kernel/files/mounts.ts';
 import { type CommandRun, noteNotRun, type ShellProgram } from './command-run.ts';
 import {
   accessError,

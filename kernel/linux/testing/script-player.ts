@@ -7,8 +7,8 @@ import type { KernelState } from '../../kernel-state.ts';
 import { callLinux } from '../linux-calls.ts';
 import { LinuxKernel } from '../linux-kernel.ts';
 import type { Memory } from '../memory.ts';
+import { x86Abi } from '../x86-64-abi.ts';
 import { type CallAnswer, memoryStart, Script, type ScriptCall } from './scripts.ts';
-import { x86Abi } from './x86-64.ts';
 
 /** Enough for packets, for a sync, and for asking again for a lock. */
 const gapMs = 100;

@@ -3,8 +3,9 @@
  * `sleep` lets timeouts of one second end, and `repeat` before a call makes it until it fails.
  */
 
+import { x86Numbers } from '../x86-64-abi.ts';
 import { type Argument, argumentKinds, numberOf } from './call-arguments.ts';
-import { callNumbers, errorNames } from './x86-64.ts';
+import { errorNames } from './x86-64.ts';
 
 /** Where the memory of a script begins. */
 export const memoryStart = 0x1000_0000;
@@ -44,13 +45,13 @@ export class Script {
     this.#lines = lines.map((line) => line.split(arrow)[0] ?? '');
     for (const line of this.#lines) {
       const [name = '', ...words] = line.replace(/^repeat /, '').split(' ');
-      if (name !== 'sleep' && !callNumbers.has(name)) throw new Error(`a script has the unknown call ${name}`);
+      if (name !== 'sleep' && !x86Numbers.has(name)) throw new Error(`a script has the unknown call ${name}`);
       const parsed = words.map((word) => {
         const [, kind = '', text = ''] = /^(\w+)\((.*)\)$/.exec(word) ?? [];
         return argumentKinds[kind]?.(text, allocate) ?? { values: [numberOf(word)] };
       });
       const args = [...parsed.flatMap(({ values }) => values), 0, 0, 0, 0, 0, 0].slice(0, 6);
-      this.calls.push({ number: callNumbers.get(name), args, repeats: line.startsWith('repeat ') });
+      this.calls.push({ number: x86Numbers.get(name), args, repeats: line.startsWith('repeat ') });
       this.#arguments.push(parsed);
     }
     this.memory = Buffer.concat(contents);

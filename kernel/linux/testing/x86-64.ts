@@ -1,20 +1,9 @@
-/** The architecture on which the scripts are recorded, with the calls and the constants that they use. */
-
-import type { Abi } from '../abi.ts';
+/** The constants and the errors that scripts use, on the architecture on which they are recorded. */
 
 function parse(text: string): ReadonlyMap<string, number> {
   const entries = text.trim().split(/\s+/);
   return new Map(entries.map((entry) => entry.split('=')).map(([name = '', value]) => [name, Number(value)]));
 }
-
-export const callNumbers = parse(`
-  read=0 write=1 close=3 fstat=5 poll=7 lseek=8 ioctl=16 pread64=17 pwrite64=18 readv=19 writev=20 pipe=22 select=23
-  dup=32 dup2=33 socket=41 connect=42 accept=43 sendto=44 recvfrom=45 sendmsg=46 recvmsg=47 shutdown=48 bind=49
-  listen=50 getsockname=51 getpeername=52 socketpair=53 setsockopt=54 getsockopt=55 fcntl=72 flock=73 fsync=74
-  fdatasync=75 truncate=76 ftruncate=77 fchmod=91 umask=95 getdents64=217 epoll_wait=232 epoll_ctl=233 openat=257
-  mkdirat=258 newfstatat=262 unlinkat=263 symlinkat=266 readlinkat=267 fchmodat=268 faccessat=269 ppoll=271
-  epoll_pwait=281 fallocate=285 accept4=288 eventfd2=290 epoll_create1=291 dup3=292 pipe2=293 preadv=295 pwritev=296
-  renameat2=316`);
 
 export const eventNames = parse('IN=1 OUT=4 ERR=8 HUP=0x10 NVAL=0x20 RDHUP=0x2000');
 
@@ -42,11 +31,3 @@ const errors = parse(`
   EISCONN=106 ENOTCONN=107 ECONNREFUSED=111 EALREADY=114 EINPROGRESS=115`);
 
 export const errorNames = new Map(errors.entries().map(([name, number]) => [-number, name]));
-const callNames = new Map(callNumbers.entries().map(([name, number]) => [number, name]));
-
-export const x86Abi: Abi = {
-  machine: 'x86_64',
-  status: { bytes: 144, links: 16, mode: 24, uid: 28, gid: 32 },
-  epollEventBytes: 12,
-  nameOf: (number) => callNames.get(number),
-};

@@ -51,9 +51,9 @@ const calls = {
   rename: (k, from: string, to: string) => k.tree.rename(pathOf(k, from), pathOf(k, to)),
   change: (k, file: string | number, change: Change, isLink: boolean) =>
     k.tree.change(typeof file === 'number' ? k.diskFileAt(file).inode : inodeAt(k, file, isLink), change),
-  umask({ tree: { state } }, mask: number | null) {
-    const { umask } = state;
-    state.umask = (mask ?? umask) & 0o777;
+  umask({ process }, mask: number | null) {
+    const { umask } = process;
+    process.umask = (mask ?? umask) & 0o777;
     return umask;
   },
 } satisfies Record<string, (kernel: Kernel, ...args: never[]) => unknown>;

@@ -48,7 +48,7 @@ const errorNames: Partial<Record<CallError, string>> = {
 };
 
 /** Gives a new process its epoll. */
-export function initialSockets({ descriptors }: KernelState): SocketTable {
+export function initialSockets({ process: { descriptors } }: KernelState): SocketTable {
   const epoll = makeEpoll();
   addDescriptor(descriptors, epoll, true);
   return { epoll, connections: new Map(), listeners: new Map(), udpPorts: new Map(), acceptedCount: 0 };
@@ -81,7 +81,7 @@ export class NodeSockets {
   #acceptAll(listener: TcpSocket, frames: TextFrame[]): void {
     this.#kernel.call(0, () => {
       while (listener.queue.length > 0) {
-        freeDescriptor(this.#kernel.state.descriptors);
+        freeDescriptor(this.#kernel.process.descriptors);
         const socket = tcp.acceptTcp(this.#kernel.network, listener) as TcpSocket;
         const id = 2 * ++this.#table.acceptedCount;
         this.#add(this.#table.connections, id, socket).stage = 'open';
@@ -197,7 +197,7 @@ export class NodeSockets {
   #close(sockets: Map<number, KnownSocket<unknown>>, id: number): void {
     const known = sockets.get(id);
     sockets.delete(id);
-    if (known !== undefined && known.socket === this.#kernel.state.descriptors.open.get(known.fd)?.file)
+    if (known !== undefined && known.socket === this.#kernel.process.descriptors.open.get(known.fd)?.file)
       this.#kernel.close(known.fd);
   }
 }

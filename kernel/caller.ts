@@ -1,0 +1,10 @@
+/** What the calls for files and sockets know of the process that makes them. */
+
+import type { DescriptorTable } from './descriptors.ts';
+import type { FileCaller } from './files/file-state.ts';
+
+export interface Caller extends FileCaller {
+  readonly pid: number;
+  readonly descriptors: DescriptorTable;
+  directory: string;
+}

@@ -14,10 +14,12 @@ export interface DescriptorTable {
   readonly open: Map<number, Descriptor>;
   /** All descriptors below this one are in use. */
   firstFree: number;
+  /** No new descriptor is as high as this: `RLIMIT_NOFILE`. */
+  limit: number;
 }
 
 export function makeTable(files: readonly OpenFile[]): DescriptorTable {
-  const table = { open: new Map(), firstFree: 0 };
+  const table = { open: new Map(), firstFree: 0, limit: descriptorsMax };
   for (const file of files) addDescriptor(table, file);
   return table;
 }
@@ -28,10 +30,10 @@ export function descriptorAt({ open }: DescriptorTable, fd: number): Descriptor 
 }
 
 /** Returns the lowest free descriptor from `least` on. @throws CallFailure */
-export function freeDescriptor({ open, firstFree }: DescriptorTable, least = 0): number {
+export function freeDescriptor({ open, firstFree, limit }: DescriptorTable, least = 0): number {
   let fd = Math.max(least, firstFree);
   while (open.has(fd)) fd++;
-  return fd < descriptorsMax ? fd : fail('Too many open files');
+  return fd < limit ? fd : fail('Too many open files');
 }
 
 /** Gives a file the lowest free descriptor from `least` on. @throws CallFailure */

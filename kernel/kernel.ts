@@ -4,7 +4,7 @@ import { type FileChange, fileCallOf } from '../protocol/files/changes.ts';
 import type { Caller } from './caller.ts';
 import { CallFailure, fail, interrupted, restartable } from './calls/errors.ts';
 import { dropInterest } from './calls/readiness.ts';
-import { isWait, type ReadinessWait, resume, type Sleeper, sleep, type Wait } from './calls/waits.ts';
+import { isWait, type ReadinessWait, resume, type Sleeper, sleep, type Wait, wake } from './calls/waits.ts';
 import { addDescriptor, descriptorAt, removeDescriptor } from './descriptors.ts';
 import { DiskFiles, type WriteListener } from './files/disk-files.ts';
 import { isDiskErrno } from './files/error-words.ts';
@@ -76,6 +76,15 @@ export class Kernel {
     if (isWait(outcome)) this.#sleep(thread, outcome);
     if (resumed?.wait.for === 'readiness' && resumed.wait.held) this.release(resumed.wait.held as OpenFile);
     return outcome;
+  }
+
+  /** Ends the call of a thread that will never go on. */
+  abandon(thread: number): void {
+    const { waits, files } = this.state;
+    if (waits.sleepers.has(thread)) wake(waits, thread);
+    const wait = resume(this.host, waits, thread)?.wait;
+    if (wait?.for === 'readiness' && wait.held) this.release(wait.held as OpenFile);
+    if (files.wanted.delete(thread)) files.hasOtherLocks = true;
   }
 
   /** Returns whether a signal keeps the present call from waiting. */

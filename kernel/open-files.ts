@@ -1,5 +1,6 @@
 /** All that a descriptor can stand for, and the events that each is ready for. */
 
+import { type SignalFile, signalReadiness } from './signal-queues.ts';
 import { type Epoll, type Interest, pollEvents } from './calls/readiness.ts';
 import { counterReadiness, type EventCounter } from './event-counters.ts';
 import type { DiskFile } from './files/file-state.ts';
@@ -9,7 +10,7 @@ import { tcpReadiness } from './sockets/tcp.ts';
 import { udpReadiness } from './sockets/udp.ts';
 import { unixReadiness } from './sockets/unix.ts';
 
-export type OpenFile = DiskFile | PipeEnd | AnySocket | Epoll | EventCounter;
+export type OpenFile = DiskFile | PipeEnd | AnySocket | Epoll | EventCounter | SignalFile;
 
 export function isSocket(file: OpenFile): file is AnySocket {
   return file.kind === 'tcp' || file.kind === 'udp' || file.kind === 'unix';
@@ -33,6 +34,8 @@ export function readinessOf(file: OpenFile): number {
       return pipeReadiness(file);
     case 'counter':
       return counterReadiness(file);
+    case 'signals':
+      return signalReadiness(file);
     case 'epoll':
       return file.pending.values().some((interest) => eventsOf(interest) !== 0) ? pollEvents.in : 0;
     case 'disk':

@@ -1,5 +1,6 @@
 /** Reads and writes of any open file, and what a thread does when its file is not ready for them. */
 
+import { readSignals } from './signal-queues.ts';
 import type { SocketAddress } from '../protocol/messages/network.ts';
 import { type CallFailure, fail, wouldBlock } from './calls/errors.ts';
 import type { CallOutcome, ReadinessWait, Wait, Waitable } from './calls/waits.ts';
@@ -30,6 +31,8 @@ export function readNow(kernel: Kernel, file: OpenFile, into: Buffer, peeks = fa
       return counted(readPipe(network.waits, file, into));
     case 'counter':
       return counted(readCounter(network.waits, file, into));
+    case 'signals':
+      return counted(readSignals(file, into));
     case 'disk':
       return { count: kernel.disk.read(file, into) };
     case 'epoll':
@@ -57,6 +60,7 @@ function writeNow(kernel: Kernel, file: OpenFile, bytes: Buffer, to?: Destinatio
       return writeCounter(network.waits, file, bytes);
     case 'disk':
       return kernel.disk.write(file, bytes);
+    case 'signals':
     case 'epoll':
       return fail('Invalid argument');
   }

@@ -263,7 +263,7 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Pr
   becomeProgram(invocation?: Invocation, start?: ProgramStart): void;
   /** Ends the container's command, and with it the process. */
   endCommand(exitCode: number): void;
-  exit(code: number, reason?: 'OOMKilled'): void;
+  exit(code: number, reason?: 'OOMKilled' | 'StartError', message?: string): void;
 }
 
 /**

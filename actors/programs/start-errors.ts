@@ -14,7 +14,8 @@ export const runtimeBytes = 6 * 1024 * 1024;
 /** Returns containerd's message for a container that cannot start, or undefined if it can. */
 export function findStartError(container: Container): string | undefined {
   const { config, workload } = container;
-  const argv = commandOf(config);
+  // Only the container knows what a real image has.
+  const argv = workload.linux === undefined ? commandOf(config) : undefined;
   const hasFile = (path: string) => (config.files?.[path] ?? workload.files?.[path]) !== undefined;
   let reason: string | undefined;
   if ((config.resources.memoryLimitBytes || runtimeBytes) < runtimeBytes)
@@ -23,10 +24,24 @@ export function findStartError(container: Container): string | undefined {
     reason = `error during container init: ${notFoundError(argv[0] ?? '')}`;
   else if (argv !== undefined && lacksExecuteBit(config, argv[0] ?? ''))
     reason = `error during container init: exec: "${argv[0]}": permission denied`;
+  return reason && taskError(reason);
+}
+
+/** Returns containerd's message for a reason of runc. */
+export function taskError(reason: string): string {
   return (
-    reason &&
     'failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: ' +
       `unable to start container process: ${reason}: unknown`
+  );
+}
+
+/** Returns the same for a further command in a container. Its id has 64 hexadecimal digits. */
+export function execError(chance: { random(): number }, reason: string): string {
+  const parts = Array.from({ length: 8 }, () => Math.floor(chance.random() * 2 ** 32));
+  const id = parts.map((part) => part.toString(16).padStart(8, '0')).join('');
+  return (
+    `failed to exec in container: failed to start exec "${id}": OCI runtime exec failed: exec failed: ` +
+    `unable to start container process: ${reason}: unknown`
   );
 }
 

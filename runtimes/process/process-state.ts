@@ -34,6 +34,8 @@ export type KernelNote =
       readonly hasFailed?: boolean;
       /** A thread whose wait is over. */
       readonly thread?: number;
+      /** A probe or a hook that has taken too long. */
+      readonly command?: number;
     }
   | undefined;
 

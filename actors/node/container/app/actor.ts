@@ -146,8 +146,8 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         shrinkBuffers,
         exitWhenDue: inKernel(life.exitWhenDue),
         recordExit: (self, { body }: ProcessExit) => {
-          const { exitCode, reason = exitCode === 0 ? 'Completed' : 'Error' } = body;
-          life.recordExit(self, { exitCode, reason, message: '' });
+          const { exitCode, reason = exitCode === 0 ? 'Completed' : 'Error', message = '' } = body;
+          life.recordExit(self, { exitCode, reason, message });
         },
         recordKilled: (self, { body }: SignalSend) =>
           life.recordExit(self, { exitCode: 137, reason: body.reason ?? 'Error', message: '' }),

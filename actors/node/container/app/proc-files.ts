@@ -1,5 +1,6 @@
 /** The files of `/proc` and `/sys/fs/cgroup` (cgroup v2) that probes and scripts read. Each is made when it is read. */
 
+import { capabilityNames, maskOfCapabilities } from '../../../../kernel/processes/credentials.ts';
 import { mountInfo } from '../../../../kernel/files/mounts.ts';
 import { containerUser } from '../../../../kernel/files/users.ts';
 import { ownField } from '../../../../protocol/copy-object.ts';
@@ -93,18 +94,11 @@ const processFiles: Readonly<Record<string, KernelFile>> = {
   uid_map: describeIdMap,
 };
 
-/** The capabilities of Linux, in the order of their bits. */
-const capabilityNames = `CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID SETUID SETPCAP LINUX_IMMUTABLE
-  NET_BIND_SERVICE NET_BROADCAST NET_ADMIN NET_RAW IPC_LOCK IPC_OWNER SYS_MODULE SYS_RAWIO SYS_CHROOT SYS_PTRACE SYS_PACCT
-  SYS_ADMIN SYS_BOOT SYS_NICE SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG MKNOD LEASE AUDIT_WRITE AUDIT_CONTROL SETFCAP
-  MAC_OVERRIDE MAC_ADMIN SYSLOG WAKE_ALARM BLOCK_SUSPEND AUDIT_READ PERFMON BPF CHECKPOINT_RESTORE`.split(/\s+/);
-
 function describeStatus(source: Source): string[] {
   const { config, workload } = source.input;
   const { uid, gid, groups, capabilities, canEscalate } = containerUser(config, workload);
   const { isPrivileged, seccomp = 'Unconfined' } = config.security ?? {};
-  const has = (name: string) => capabilities.includes(name) || (isPrivileged && uid === 0);
-  const mask = capabilityNames.reduce((sum, name, bit) => sum + (has(name) ? 2 ** bit : 0), 0);
+  const mask = maskOfCapabilities(isPrivileged && uid === 0 ? capabilityNames : capabilities);
   const isFiltered = seccomp !== 'Unconfined' && !isPrivileged;
   return Object.entries({
     Name: commandName(source),

@@ -80,7 +80,8 @@ export function startProcess(kernel: Kernel, event: { type: string; body?: unkno
   state.startedAt = self.now();
   state.startedMs = self.monotonic();
   if (event.type === 'volumes.listed') makeSubPaths(kernel);
-  const argv = commandOf(config);
+  // A real image runs its command itself.
+  const argv = workload.linux === undefined ? commandOf(config) : undefined;
   setPlan(kernel, argv === undefined ? planProcess(config, workload) : planCommand(workload, argv));
   if (argv !== undefined) tellAll(kernel, 'onLaunch', argv);
   if (state.question !== undefined) replyStarted(self, state.question);

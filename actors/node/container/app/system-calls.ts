@@ -384,9 +384,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
     else if (this.#child.held?.size) this.#child.isClosing = true;
     else this.exit(0);
   }
-  exit(exitCode: number, reason?: 'OOMKilled') {
+  exit(exitCode: number, reason?: 'OOMKilled' | 'StartError', message?: string) {
     if (this.#child !== undefined && reason === undefined) executables.exitForParent(this.self, this.#child, exitCode);
-    else this.self.raise({ type: 'process.exit', body: { exitCode, reason } });
+    else this.self.raise({ type: 'process.exit', body: { exitCode, reason, ...(message && { message }) } });
   }
 
   purposeOf(note: unknown): Purpose {

@@ -1,6 +1,8 @@
 /** Commands that the kubelet runs in a container: exec probes and lifecycle hooks. */
 
-import type { ContainerExec, ContainerExeced, CriRefused } from '../../../../protocol/messages/cri.ts';
+import { replyCommandResult, replyTimeout, timeoutMsOf } from '../../command-replies.ts';
+import { execError, notFoundError } from '../../start-errors.ts';
+import type { ContainerExec, CriRefused } from '../../../../protocol/messages/cri.ts';
 import { mentionsVolume } from '../../volume-paths.ts';
 import { isDatabaseClient } from '../databases/clients.ts';
 import { isKnownCommand } from '../known-programs.ts';
@@ -14,7 +16,7 @@ import {
   terminateCommand,
   variablesOf,
 } from './command-sessions.ts';
-import { execErrorOf, lacksCommand } from './executables.ts';
+import { lacksCommand } from './executables.ts';
 import { reportNotRun } from './not-run.ts';
 import type { CommandSession, ExecRequest, ShellHost, ShellNote } from './shell-state.ts';
 
@@ -24,7 +26,7 @@ const commandStartMs = 10;
 /** Runs a command. If it mentions a volume, the volume's contents are requested from the pause container first. */
 export function startExec(process: ShellHost, request: ExecRequest): void {
   if (!mentionsVolume(process.input.config, request.question.body.command)) runExec(process, request);
-  else process.fetchVolumes({ exec: request }, timeoutMs(request.question));
+  else process.fetchVolumes({ exec: request }, timeoutMsOf(request.question));
 }
 
 /** The work that a probe may do at full speed. It is far less than that of other scripts, since it runs again and again. */
@@ -40,12 +42,12 @@ export function runExec(process: ShellHost, { question, isHung }: ExecRequest): 
     return;
   }
   if (lacksCommand(process, command)) {
-    const message = `rpc error: code = Unknown desc = ${execErrorOf(process, command[0] ?? '')}`;
+    const message = `rpc error: code = Unknown desc = ${execError(process, notFoundError(command[0] ?? ''))}`;
     process.actor.reply<CriRefused>(question, 'cri.refused', { code: 'Unknown', message });
     return;
   }
   const timeout: ShellNote = { timedOut: question };
-  process.setTimer(timeoutMs(question), timeout);
+  process.setTimer(timeoutMsOf(question), timeout);
   // A tool of the image talks to the program, even where its connection is only assumed.
   if (isHung && (!isKnownCommand(command) || isDatabaseClient(baseName(command[0] ?? '')))) return;
   const session = addSession(process, isHook ? 'hook' : 'probe', variablesOf(process));
@@ -76,28 +78,8 @@ export function continueExec(process: ShellHost, session: CommandSession): void 
   removeIfDone(process, session);
 }
 
-/** Returns the timeout in ms. 0 stands for none, as for hooks, which may take as long as the requester waits. */
-function timeoutMs({ body }: ContainerExec): number {
-  return body.timeoutSeconds > 0 ? body.timeoutSeconds * 1000 : 600_000;
-}
-
-/** Replies with the result of a command. */
-export function replyCommandResult(
-  process: ShellHost,
-  question: ContainerExec,
-  exitCode: number,
-  output: string,
-): void {
-  process.actor.reply<ContainerExeced>(question, 'container.execed', { exitCode, output });
-}
-
 /** Kills a command that takes too long, and says so. */
 export function timeOutExec(process: ShellHost, question: ContainerExec, session: CommandSession | undefined): void {
   if (session !== undefined) removeSession(process, session);
-  process.actor.reply<CriRefused>(question, 'cri.refused', {
-    code: 'DeadlineExceeded',
-    message:
-      `rpc error: code = DeadlineExceeded desc = failed to exec in container: ` +
-      `timeout ${question.body.timeoutSeconds}s exceeded: context deadline exceeded`,
-  });
+  replyTimeout(process, question);
 }

@@ -5,7 +5,7 @@ import { textBefore } from '../../../../protocol/cut-text.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { isLent, packageLog } from '../../image-tools.ts';
 import { findReply, programOf } from '../../process-plan.ts';
-import { isMissingCommand, notFoundError } from '../../start-errors.ts';
+import { execError, isMissingCommand, notFoundError } from '../../start-errors.ts';
 import type { ImageExecutables } from '../command-run.ts';
 import { findExecutable } from '../image-executables.ts';
 import { isFile } from '../known-programs.ts';
@@ -44,7 +44,7 @@ export function findExecError(
     findReply(programOf(config, workload), command) ||
     findExecutable(workload.executables ?? {}, name, config.env.PATH);
   if (isLent(process.input, name) || (mayExist && !lacksCommand(process, command))) return undefined;
-  return { exitCode: name.includes('/') ? 127 : 126, message: execErrorOf(process, name) };
+  return { exitCode: name.includes('/') ? 127 : 126, message: execError(process, notFoundError(name)) };
 }
 
 /** Returns whether a command that runs without a shell is known not to exist. */
@@ -53,23 +53,6 @@ export function lacksCommand(process: ShellHost, command: readonly string[]): bo
   return isMissingCommand(process.input, command, hasFile) && !hasFile(packageLog);
 }
 
-/** Returns the error of such a command. */
-export function execErrorOf(process: ShellHost, name: string): string {
-  return (
-    `failed to exec in container: failed to start exec "${execId(process)}": OCI runtime exec failed: exec failed: ` +
-    `unable to start container process: ${notFoundError(name)}: unknown`
-  );
-}
-
-/** Returns the id of an exec in containerd's format: 64 hexadecimal digits. */
-function execId(process: ShellHost): string {
-  let id = '';
-  while (id.length < 64)
-    id += Math.floor(process.random() * 2 ** 32)
-      .toString(16)
-      .padStart(8, '0');
-  return id;
-}
 
 /** Returns the executables of the image for a session's script, if it has any. */
 export function executablesOf(process: ShellHost, session: CommandSession): ImageExecutables | undefined {

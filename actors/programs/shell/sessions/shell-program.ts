@@ -1,5 +1,7 @@
 /** The shell as a program: it runs the container's command, probes, hooks, and the commands of `kubectl exec`. */
 
+import type { ExecRun } from '../../../../protocol/messages/streaming.ts';
+import { replyCommandResult } from '../../command-replies.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type { PortsListed } from '../../../../protocol/messages/network.ts';
 import { defineBuiltIn } from '../../built-in-program.ts';
@@ -24,7 +26,9 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
   name: 'shell',
   initialState: () => ({ sessions: new Map(), lives: undefined, sessionCount: 0, notRun: undefined }),
   onLaunch: launch,
-  onExec: (process, question, isHung) => execs.startExec(process, { question, isHung }),
+  onExec(process, question, isHung) {
+    if (!hasRealImage(process)) execs.startExec(process, { question, isHung });
+  },
   onAttach: lives.attachMain,
   onResponse(process, { answer, headers }, note) {
     const session = sessionOf(process, note);
@@ -48,7 +52,7 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
   afterExit(process, exitCode) {
     lives.endAllSessions(process, exitCode);
     for (const { note } of process.timers())
-      if (note.timedOut !== undefined) execs.replyCommandResult(process, note.timedOut, 137, '');
+      if (note.timedOut !== undefined) replyCommandResult(process, note.timedOut, 137, '');
   },
   on: {
     'ports.listed'(process, { body, note }: WithNote<PortsListed, ShellNote>) {
@@ -57,7 +61,9 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
       continueSession(process, session);
     },
     'signal.send': terminateCommand,
-    'exec.run': lives.startExec,
+    'exec.run'(process, event: ExecRun) {
+      if (!hasRealImage(process)) lives.startExec(process, event);
+    },
     'input.typed': lives.handleInput,
     'stream.broken': lives.closeInput,
     'stream.closed': lives.detachClient,
@@ -65,6 +71,11 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
   memoryBytes: (process) => Math.max(0, scriptBytes(process)),
   busyCores: ({ state }) => [...state.sessions.values()].map(({ busyCores }) => busyCores),
 });
+
+/** A real image runs all commands itself. */
+function hasRealImage({ input }: ShellHost): boolean {
+  return input.workload.linux !== undefined;
+}
 
 /** Starts a shell for those who attach, or runs the first step of the command. */
 function launch(process: ShellHost, argv: readonly string[]): void {

@@ -1,0 +1,209 @@
+/** The folders of processes in `/proc`, and the links in `/dev` that lead there: proc_pid(5). */
+
+import { attributesKey } from '../../protocol/files/changes.ts';
+import { pageBytes } from '../../protocol/files/pages.ts';
+import { type FileStore, formatAttributes, type Inode, removed } from '../files/inodes.ts';
+import { mappedBytes } from '../memory/address-space.ts';
+import type { OpenFile } from '../open-files.ts';
+import { bitOf } from '../signal-queues.ts';
+import { ticksOf } from './calls/time-calls.ts';
+import { maskOfCapabilities } from './credentials.ts';
+import type { ProcessKernel } from './process-kernel.ts';
+import type { Process, Thread } from './process-table.ts';
+import { ignoringHandler } from './signals.ts';
+
+/** What is at a path: the text of a file, or the names in a directory, or the target of a link, or an open file. */
+type Entry = { readonly owner?: Process } & (
+  | { readonly type: 'file'; readonly text: string }
+  | { readonly type: 'directory'; readonly names: () => readonly string[] }
+  | { readonly type: 'link'; readonly target: string }
+  | { readonly type: 'device'; readonly file: OpenFile }
+);
+
+interface Subject {
+  readonly k: ProcessKernel;
+  readonly process: Process;
+  /** Undefined once the process has ended. */
+  readonly thread: Thread | undefined;
+}
+
+const deviceLinks: Readonly<Record<string, string>> = {
+  '/dev/fd': '/proc/self/fd',
+  '/dev/stdin': '/proc/self/fd/0',
+  '/dev/stdout': '/proc/self/fd/1',
+  '/dev/stderr': '/proc/self/fd/2',
+};
+const ownPath = /^\/(proc\/(\d+|self|thread-self)|dev\/(fd|std(in|out|err)))(\/|$)/;
+/** These are the same for all processes of a container, which has them itself. */
+const commonFiles = ['cgroup', 'gid_map', 'mountinfo', 'mounts', 'oom_score_adj', 'uid_map'];
+const limitNames = `cpu time, file size, data size, stack size, core file size, resident set, processes, open files,
+  locked memory, address space, file locks, pending signals, msgqueue size, nice priority, realtime priority,
+  realtime timeout`.split(/,\s+/);
+
+const texts: Readonly<Record<string, (subject: Subject) => string>> = {
+  cmdline: ({ process, thread }) => (thread ? process.argv.map((text) => `${text}\0`).join('') : ''),
+  comm: (subject) => `${nameOf(subject)}\n`,
+  environ: ({ process }) => process.env.map((text) => `${text}\0`).join(''),
+  limits: describeLimits,
+  maps: describeMappings,
+  stat: describeNumbers,
+  statm: ({ process: { space } }) => `${mappedBytes(space) / pageBytes} ${space.usedBytes / pageBytes} 0 0 0 0 0\n`,
+  status: describeStatus,
+};
+
+/** Returns the files of a container with those of its processes. They show the moment of the present call. */
+export function withProcessFiles(store: FileStore, k: ProcessKernel): FileStore {
+  const known = new Map<string, Entry | undefined>();
+  let knownAtNs = 0;
+  const find = (path: string) => {
+    if (knownAtNs !== k.table.clock.nowNs) known.clear();
+    knownAtNs = k.table.clock.nowNs;
+    return known.getOrInsertComputed(path, () => entryAt(k, store, path));
+  };
+  return {
+    ...store,
+    read(key) {
+      if (!ownPath.test(key)) return store.read(key);
+      const isAttributes = key.endsWith('\0');
+      const entry = find(isAttributes ? key.slice(0, -2) : key);
+      if (isAttributes) return entry === undefined ? removed : formatAttributes(inodeOf(entry, store.startedAt));
+      return entry?.type === 'file' ? entry.text : undefined;
+    },
+    keys(directory = '/') {
+      const entry = ownPath.test(directory) ? find(directory) : undefined;
+      if (entry?.type === 'directory') return entry.names().map((name) => attributesKey(`${directory}/${name}`));
+      const ids = directory === '/proc' ? [...k.table.processes.keys(), 'thread-self'] : [];
+      const added = directory === '/dev' ? Object.keys(deviceLinks) : ids.map((id) => `/proc/${id}`);
+      return [...store.keys(directory), ...added.map(attributesKey)];
+    },
+  };
+}
+
+/** Returns the open file that a path without links stands for, if that has no name in the file system. */
+export function unnamedFileAt(k: ProcessKernel, path: string): OpenFile | undefined {
+  const entry = path.startsWith('/proc/') ? entryAt(k, k.tree.system.store, path) : undefined;
+  return entry?.type === 'device' ? entry.file : undefined;
+}
+
+function inodeOf(entry: Entry, modifiedMs: number): Inode {
+  const { uid = 0, gid = 0 } = entry.owner?.user ?? {};
+  const mode = { file: 0o444, directory: 0o555, link: 0o777, device: 0o666 }[entry.type];
+  return { ...entry, mode, uid, gid, size: 0, modifiedMs };
+}
+
+function entryAt(k: ProcessKernel, store: FileStore, path: string): Entry | undefined {
+  const { processes, threads } = k.table;
+  const [, top, id = '', ...names] = path.split('/');
+  if (top === 'dev') return path in deviceLinks ? { type: 'link', target: deviceLinks[path] as string } : undefined;
+  if (id.endsWith('self')) return { type: 'link', target: `${k.process.pid}${id === 'self' ? '' : `/task/${k.thread}`}` };
+  const process = processes.get(Number(id)) ?? threads.get(Number(id))?.process;
+  if (process === undefined) return undefined;
+  const isOfTask = names[0] === 'task' && names.length > 1;
+  const thread = threads.get(Number(isOfTask ? names[1] : id)) ?? (isOfTask ? undefined : process.threads[0]);
+  if (isOfTask && thread?.process !== process) return undefined;
+  const entry = entryOf({ k, process, thread }, store, names.slice(isOfTask ? 2 : 0));
+  return entry && { ...entry, owner: process };
+}
+
+function entryOf(subject: Subject, store: FileStore, [name, below, ...rest]: readonly string[]): Entry | undefined {
+  const { process } = subject;
+  const { open } = process.descriptors;
+  const links: Readonly<Record<string, string>> = { cwd: process.directory, exe: process.executable, root: '/' };
+  if (name === undefined)
+    return { type: 'directory', names: () => [...Object.keys({ ...texts, ...links }), ...commonFiles, 'fd', 'task'] };
+  if (name === 'fd' && below !== undefined && rest.length === 0) {
+    const file = open.get(Number(below))?.file;
+    if (file !== undefined) return { type: 'link', target: targetOf(file) };
+    const unnamed = open.values().find((one) => targetOf(one.file) === below);
+    return unnamed && { type: 'device', file: unnamed.file };
+  }
+  if (below !== undefined) return undefined;
+  if (name === 'fd') return { type: 'directory', names: () => [...open.keys()].map(String) };
+  if (name === 'task') return { type: 'directory', names: () => process.threads.map(({ id }) => `${id}`) };
+  if (Object.hasOwn(links, name)) return { type: 'link', target: links[name] as string };
+  if (commonFiles.includes(name)) return { type: 'file', text: store.read(`/proc/1/${name}`) as string };
+  return Object.hasOwn(texts, name) ? { type: 'file', text: texts[name]?.(subject) ?? '' } : undefined;
+}
+
+/** A file without a path has a name that is found in the folder of its link. */
+function targetOf(file: OpenFile): string {
+  if (file.kind === 'disk') return file.inode.isLinked ? file.inode.path : `deleted:[${file.inode.number}]`;
+  if (file.kind === 'pipe') return `pipe:[${file.pipe.number}]`;
+  return 'number' in file ? `socket:[${file.number}]` : `anon_inode:[${file.kind}]`;
+}
+
+function nameOf({ process, thread }: Subject): string {
+  return thread?.name ?? process.executable.slice(process.executable.lastIndexOf('/') + 1).slice(0, 15);
+}
+
+function stateOf({ k, process, thread }: Subject): string {
+  if (thread === undefined) return 'Z (zombie)';
+  if (process.stopped !== undefined) return 'T (stopped)';
+  return k.state.waits.sleepers.get(thread.id)?.isWoken === false ? 'S (sleeping)' : 'R (running)';
+}
+
+function describeNumbers(subject: Subject): string {
+  const { process, thread } = subject;
+  const { pid, parent, group, session, niceness, threads, space } = process;
+  const family = `${thread?.id ?? pid} (${nameOf(subject)}) ${stateOf(subject)[0]} ${parent?.pid ?? 0} ${group} ${session}`;
+  const times = `${ticksOf(process.cpuNs)} 0 ${ticksOf(process.childrenCpuNs)} 0`;
+  const scheduling = `${20 + niceness} ${niceness} ${threads.length} 0 ${ticksOf(process.startedNs)}`;
+  const memory = `${mappedBytes(space)} ${space.usedBytes / pageBytes} ${2n ** 64n - 1n} 0 0 ${space.stackStart}`;
+  return `${family} 0 -1 0 0 0 0 0 ${times} ${scheduling} ${memory}${' 0'.repeat(24)}\n`;
+}
+
+function describeStatus(subject: Subject): string {
+  const { k, process, thread } = subject;
+  const { pid, parent, space, credentials, actions } = process;
+  const { uids, gids, groups } = credentials;
+  const hex = (mask: number | bigint) => mask.toString(16).padStart(16, '0');
+  const maskOf = (signals: Iterable<number>) => hex([...signals].reduce((mask, signal) => mask | bitOf(signal), 0n));
+  const handledBy = (isMeant: (handler: number) => boolean) => maskOf(actions.keys().filter((one) => isMeant(actions.get(one)?.handler ?? 0)));
+  const kilobytes = (bytes: number) => `${`${bytes / 1024}`.padStart(8)} kB`;
+  return Object.entries({
+    Name: nameOf(subject),
+    Umask: process.umask.toString(8).padStart(4, '0'),
+    State: stateOf(subject),
+    Tgid: pid,
+    Pid: thread?.id ?? pid,
+    PPid: parent?.pid ?? 0,
+    TracerPid: 0,
+    Uid: [...uids, uids[1]].join('\t'),
+    Gid: [...gids, gids[1]].join('\t'),
+    Groups: `${groups.join(' ')} `,
+    VmSize: kilobytes(mappedBytes(space)),
+    VmHWM: kilobytes(space.usedBytes),
+    VmRSS: kilobytes(space.usedBytes),
+    Threads: process.threads.length,
+    SigPnd: maskOf(thread?.pending.map(({ signal }) => signal) ?? []),
+    ShdPnd: maskOf(process.pending.map(({ signal }) => signal)),
+    SigBlk: hex(thread?.mask ?? 0),
+    SigIgn: handledBy((handler) => handler === ignoringHandler),
+    SigCgt: handledBy((handler) => handler > ignoringHandler),
+    CapInh: hex(maskOfCapabilities(credentials.inheritable)),
+    CapPrm: hex(maskOfCapabilities(credentials.permitted)),
+    CapEff: hex(maskOfCapabilities(credentials.effective)),
+    CapBnd: hex(maskOfCapabilities(credentials.bounding)),
+    CapAmb: hex(0),
+    NoNewPrivs: Number(!credentials.canEscalate),
+    Cpus_allowed_list: k.cores > 1 ? `0-${k.cores - 1}` : '0',
+  })
+    .map(([name, value]) => `${name}:\t${value}\n`)
+    .join('');
+}
+
+function describeLimits({ process }: Subject): string {
+  const row = (...cells: unknown[]) => `${cells.map((cell, i) => `${cell}`.padEnd(i === 0 ? 25 : 20)).join(' ')}\n`;
+  const rows = process.limits.map((limit, i) => row(`Max ${limitNames[i]}`, ...limit.map((value) => (Number.isFinite(value) ? value : 'unlimited'))));
+  return row('Limit', 'Soft Limit', 'Hard Limit', 'Units') + rows.join('');
+}
+
+function describeMappings({ process: { space } }: Subject): string {
+  const hex = (number: number) => number.toString(16).padStart(8, '0');
+  const lines = space.mappings.map(({ start, end, protection, shared, offset, name }) => {
+    const letters = [...'rwx'].map((letter, bit) => (protection & (1 << bit) ? letter : '-')).join('');
+    const head = `${hex(start)}-${hex(end)} ${letters}${shared ? 's' : 'p'} ${hex(name.startsWith('/') ? offset : 0)} 00:00 0 `;
+    return name === '' ? `${head}\n` : `${head.padEnd(73)}${name}\n`;
+  });
+  return lines.join('');
+}

@@ -1,0 +1,210 @@
+/** One step of a container with Linux programs: it starts commands, lets the threads run, and passes on what they have done. */
+
+import { usualMachine } from '../../../actors/node/container/app/proc-files.ts';
+import { taskError } from '../../../actors/programs/start-errors.ts';
+import { wake } from '../../../kernel/calls/waits.ts';
+import { pipeBytesMax, readPipe, unreadInPipe, writePipe } from '../../../kernel/pipes.ts';
+import { ContainerKernel } from '../../../kernel/processes/container-kernel.ts';
+import { endProcess } from '../../../kernel/processes/life-cycle.ts';
+import type { Process, Thread } from '../../../kernel/processes/process-table.ts';
+import { runThreads, type Supervisor } from '../../../kernel/processes/scheduler.ts';
+import { kernelSignal, sendSignal } from '../../../kernel/processes/signals.ts';
+import { nameOfSignal, origins, parseSignal, type SignalInfo, signals } from '../../../kernel/signal-queues.ts';
+import { readinessOf } from '../../../kernel/open-files.ts';
+import { pollEvents } from '../../../kernel/calls/readiness.ts';
+import { decodeBytes } from '../../../protocol/byte-text.ts';
+import type { Frame } from '../../process/network/frames.ts';
+import { reportAssumedCrash, StepOutput } from '../../process/output.ts';
+import { logPanic } from '../../process/panics.ts';
+import { killedCode } from '../../process/steps.ts';
+import type { LinuxImage } from '../images/linux-image.ts';
+import { startCommand } from './command-start.ts';
+import { endCommand, passOutput } from './commands.ts';
+import { LinuxHost } from './linux-host.ts';
+import { type Command, type LinuxProcess, type LinuxState, mainCommand } from './state.ts';
+
+/** The real CPU time after which a thread that makes no call is ended. */
+const busyMsMax = 20_000;
+/** In a live cluster, such a thread lets everything else go on for this long after each tick. */
+const busyPauseMs = 50;
+/** The node hears of the memory after so many calls and mapped pages, but not too often, and in any case now and then. */
+const measuring = { work: 1000, afterMsMin: 100, afterMsMax: 30_000 } as const;
+/** As `dirty_writeback_centisecs`. */
+const writeBackMs = 5000;
+const crashSignals: readonly number[] = [signals.segv, signals.abort, signals.bus, signals.illegal, signals.arithmetic, signals.trap];
+const lastWordsMax = 500;
+const piece = Buffer.alloc(pipeBytesMax);
+
+export class LinuxStep implements Supervisor {
+  readonly interleaveMs: number | undefined;
+  readonly #process: LinuxProcess;
+  readonly #state: LinuxState;
+  readonly #image: LinuxImage;
+  readonly #kernel: ContainerKernel;
+  readonly #output: StepOutput;
+  /** How much memory the processes may touch. */
+  readonly #roomBytes: number;
+  /** Set if the container ends otherwise than with its first process. */
+  #exit: Parameters<LinuxProcess['exit']> | undefined;
+
+  constructor(process: LinuxProcess, image: LinuxImage) {
+    const { state, input } = process;
+    const machine = input.machine ?? usualMachine;
+    const host = new LinuxHost(process, image.files);
+    this.interleaveMs = process.interleaveMs;
+    this.#process = process;
+    this.#state = state;
+    this.#image = image;
+    this.#kernel = new ContainerKernel(host, state, state.memory, Math.ceil(machine.cores));
+    host.kernel = this.#kernel;
+    this.#output = new StepOutput((what) => process.notSimulated(what));
+    this.#roomBytes = (input.config.resources.memoryLimitBytes ?? machine.memoryBytes) - process.usedMemoryBytes() + state.usedBytes;
+  }
+
+  run(frames: readonly Frame[]): void {
+    const k = this.#kernel;
+    const state = this.#state;
+    const startNs = this.#setClock();
+    const saves = k.host.monotonic() - state.savedMs >= writeBackMs;
+    if (saves) state.savedMs = k.host.monotonic();
+    k.updateMappedFiles(saves);
+    for (const command of state.commands.values()) this.#prepare(command);
+    const first = state.commands.get(mainCommand)?.process as Process;
+    if (frames.some(({ kind }) => kind === 'signal'))
+      sendSignal(k, first, { signal: parseSignal(this.#image.stopSignal ?? '') ?? signals.term, code: origins.user, from: [0, 0] });
+    const nextNs = runThreads(k, this, startNs);
+    state.wakeNs = Number.isFinite(nextNs) ? Math.max(1, nextNs - state.startedMs * 1e6) : 0;
+    this.#passStreams();
+    this.#finish(first);
+  }
+
+  /** What programs have written through mappings outlives them, unless the power is cut. */
+  saveMappedFiles(): void {
+    this.#kernel.updateMappedFiles(true);
+    this.#kernel.finish();
+  }
+
+  /** Returns the container's time. That of its programs may be a little ahead. */
+  #setClock(): number {
+    const process = this.#process;
+    const { table, waits } = this.#state;
+    const { clock } = table;
+    const startNs = Math.round(process.monotonic() * 1e6);
+    const offsetUs = Math.round((process.now() - process.monotonic()) * 1000);
+    clock.nowNs = Math.max(clock.nowNs, startNs);
+    // Less than this is an error of rounding.
+    if (Math.abs(offsetUs - clock.wallOffsetUs) < 10) return startNs;
+    clock.wallOffsetUs = offsetUs;
+    // Those who wait for a time of day look at the clock again.
+    for (const [thread, { wait }] of waits.sleepers) if (wait.for === 'readiness' && wait.files.length === 0) wake(waits, thread);
+    return startNs;
+  }
+
+  /** Starts a command that is new, or kills one that nobody waits for. */
+  #prepare(command: Command): void {
+    const k = this.#kernel;
+    const process = this.#process;
+    if (command.isCancelled && command.process === undefined) this.#state.commands.delete(command.number);
+    else if (command.process === undefined) {
+      const error = startCommand(k, process, this.#image, command);
+      if (error !== undefined && command.number === mainCommand) this.#exit = [128, 'StartError', taskError(`error during container init: ${error}`)];
+      else if (error !== undefined) endCommand(process, command, 0, error);
+      // It begins with what other containers have written.
+      else if (command.number !== mainCommand && process.input.config.volumes && process.mayFetchVolumes())
+        k.host.fetchVolumes(k.state.waits.woken.pop() as number);
+    } else if (command.isCancelled) endProcess(k, command.process, signals.kill);
+    if (command.process !== undefined) this.#passInput(command);
+  }
+
+  onStop(): boolean {
+    if (!this.#state.memory.usesMoreThan(this.#roomBytes)) return true;
+    this.#exit = [killedCode, 'OOMKilled'];
+    return false;
+  }
+
+  onCall(): boolean {
+    this.#passStreams();
+    return !this.#kernel.isKilled();
+  }
+
+  onBusy({ id, process, busyMs }: Thread): boolean {
+    const k = this.#kernel;
+    if (busyMs >= busyMsMax) {
+      reportAssumedCrash(this.#process, `a thread has computed for ${busyMsMax / 1000} s without a system call`, process.executable);
+      k.table.doomed.set(process, kernelSignal(signals.kill));
+      return false;
+    }
+    // One tick may come at any moment.
+    if (!this.#process.actor.isLive || busyMs <= 2 * busyPauseMs) return true;
+    k.table.clock.nowNs += busyPauseMs * 1e6;
+    k.state.waits.woken.push(id);
+    return false;
+  }
+
+  onFatal({ pid, executable }: Process, { signal, code, from }: SignalInfo): void {
+    if (!crashSignals.includes(signal) || (code <= 0 && from[0] !== pid)) return;
+    const text = `${executable} has crashed with ${nameOfSignal(signal)}`;
+    // Only a program that aborts has said why.
+    logPanic(this.#process, { text, stack: [], words: signal === signals.abort ? this.#state.lastWords : '' });
+  }
+
+  #passStreams(): void {
+    const state = this.#state;
+    for (const command of state.commands.values()) {
+      if (command.input.end !== undefined) this.#passInput(command);
+      for (const { stream, end } of command.outputs)
+        while (unreadInPipe(end) > 0) {
+          const text = decodeBytes(piece.subarray(0, readPipe(state.waits, end, piece)));
+          passOutput(this.#process, command, { stream, text });
+          if (command.number !== mainCommand) continue;
+          this.#output.add(stream, text);
+          state.lastWords = (state.lastWords + text.slice(-lastWordsMax)).slice(-lastWordsMax);
+        }
+    }
+  }
+
+  #passInput({ input }: Command): void {
+    const { end, waiting } = input;
+    if (end === undefined) return;
+    const isUnread = (readinessOf(end) & pollEvents.error) !== 0;
+    if (waiting.length > 0 && !isUnread) input.waiting = waiting.subarray(writePipe(this.#state.waits, end, waiting) ?? 0);
+    if (!isUnread && (input.isOpen || input.waiting.length > 0)) return;
+    input.end = undefined;
+    this.#kernel.release(end);
+  }
+
+  #finish(first: Process): void {
+    const process = this.#process;
+    const state = this.#state;
+    const isKilled = this.#kernel.finish();
+    this.#output.log(process);
+    for (const command of state.commands.values()) {
+      const status = command.process?.status;
+      if (status === undefined) continue;
+      endCommand(process, command, exitCodeOf(status));
+      const isUsed = command.outputs.some(({ end }) => !(readinessOf(end) & pollEvents.hangUp));
+      if (!isUsed) state.commands.delete(command.number);
+    }
+    const exit = this.#exit ?? (first.status === undefined ? undefined : [exitCodeOf(first.status)]);
+    state.hasEnded = isKilled || exit !== undefined;
+    if (!state.hasEnded) this.#measure();
+    else if (!isKilled && exit !== undefined) process.exit(...exit);
+  }
+
+  /** The moments are the same in every run, and so is what they show. */
+  #measure(): void {
+    const state = this.#state;
+    const { table, memory } = state;
+    const nowMs = this.#kernel.host.monotonic();
+    if (nowMs - state.measuredMs < (table.unmeasuredWork < measuring.work ? measuring.afterMsMax : measuring.afterMsMin)) return;
+    table.unmeasuredWork = 0;
+    state.measuredMs = nowMs;
+    state.usedBytes = memory.usedBytes();
+    for (const { threads, space } of table.processes.values()) if (threads[0]) space.usedBytes = memory.bytesOf(threads[0].id);
+    this.#process.updateMemory();
+  }
+}
+
+function exitCodeOf(status: number): number {
+  return status & 0x7f ? 128 + (status & 0x7f) : status >> 8;
+}

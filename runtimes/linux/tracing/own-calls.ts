@@ -1,0 +1,72 @@
+/** The system calls that Troupe itself makes to trace processes, which Node.js does not have. */
+
+import { createRequire } from 'node:module';
+import type * as Koffi from 'koffi';
+import { x86Numbers } from '../../../kernel/linux/x86-64-abi.ts';
+
+const koffi: typeof Koffi = createRequire(import.meta.url)('koffi');
+const libc = koffi.load(null);
+const syscall = libc.func('long syscall(long, long, long, long, long, long, long)');
+const posixSpawn = libc.func('int posix_spawn(_Out_ int *, str, void *, void *, void *, void *)');
+const memfdCreate = libc.func('int memfd_create(str, unsigned int)');
+const memset = libc.func('long memset(void *, int, long)');
+
+export function numberOf(name: string): number {
+  return x86Numbers.get(name) as number;
+}
+
+/** Makes a system call. Returns -1 if it fails, and `lastError` then has the number of the error. */
+export function ownCall(number: number, a = 0, b = 0, c = 0, d = 0, e = 0, f = 0): number {
+  return syscall(number, a, b, c, d, e, f);
+}
+
+export function lastError(): number {
+  return koffi.errno();
+}
+
+export const currentCore: () => number = libc.func('int sched_getcpu()');
+
+/** Memory that stays where it is, so that the real kernel can be given its address. */
+export class FixedMemory {
+  readonly bytes: Buffer;
+  readonly ints: Int32Array;
+  readonly address: number;
+
+  /** Takes the first bytes of a file that others map too, or else memory of its own. */
+  constructor(size: number, fd?: number) {
+    // PROT_READ and PROT_WRITE, with MAP_SHARED.
+    const mapped = fd === undefined ? undefined : ownCall(numberOf('mmap'), 0, size, 3, 1, fd);
+    const memory = mapped === undefined ? new ArrayBuffer(size) : koffi.view(BigInt(mapped), size);
+    this.bytes = Buffer.from(memory);
+    this.ints = new Int32Array(memory);
+    this.address = mapped ?? memset(this.bytes, 0, 0);
+  }
+}
+
+/** Reads and writes a whole number of 64 bits, by its place among such numbers. */
+export function getWord(ints: Int32Array, place: number): number {
+  return ((ints[2 * place] as number) >>> 0) + (ints[2 * place + 1] as number) * 2 ** 32;
+}
+export function setWord(ints: Int32Array, place: number, value: number): void {
+  ints[2 * place] = value;
+  ints[2 * place + 1] = Math.floor(value / 2 ** 32);
+}
+
+/** Returns the descriptor of a new file in memory. */
+export function openMemoryFile(): number {
+  // MFD_CLOEXEC
+  const fd = memfdCreate('troupe', 1);
+  if (fd < 0) throw new Error(`this machine refuses another file in memory (error ${lastError()})`);
+  return fd;
+}
+
+/** Returns the path by which traced processes open a file that Troupe has open. */
+export function pathOfDescriptor(fd: number): string {
+  return `/proc/${process.pid}/fd/${fd}`;
+}
+
+/** Starts a program without arguments and variables. Returns its pid, or undefined if it cannot be started. */
+export function spawn(path: string): number | undefined {
+  const pid = [0];
+  return posixSpawn(pid, path, null, null, Buffer.alloc(8), Buffer.alloc(8)) === 0 ? pid[0] : undefined;
+}

@@ -1,0 +1,75 @@
+/** The memory of one process of a program, with the registers of its threads: a traced process, and how much of it is its own. */
+
+import { getWord } from './own-calls.ts';
+import { places, type Tracee } from './tracee.ts';
+
+/** The registers of a thread. */
+export interface ThreadContext {
+  readonly memory: RealMemory;
+  readonly registers: Int32Array;
+  /** Out of date while the real process has them. They are replaced, and never changed. */
+  vectors: Buffer;
+  /** Which of the registers the real process does not have yet. */
+  changed: 'none' | 'result' | 'all';
+  /** During its turn: up to which time it may read the clock without a call. */
+  limitNs?: number | undefined;
+}
+
+export class RealMemory {
+  readonly tracee: Tracee;
+  threadCount = 0;
+  /** How many of its touched pages its container knows of. */
+  countedPages = 0;
+  /** What it has got from its parent in a fork. Those pages count for the parent, as long as that has its memory. */
+  parent: RealMemory | undefined;
+  inheritedBytes: number;
+  /** The thread whose vector registers the real process has. */
+  #vectorsOf: ThreadContext | undefined;
+  #measuredBytes = 0;
+  /** `touchedPages` at that measurement. Undefined if it has given memory back since. */
+  #measuredAt: number | undefined;
+
+  constructor(tracee: Tracee, inheritedBytes: number) {
+    this.tracee = tracee;
+    this.inheritedBytes = inheritedBytes;
+  }
+
+  /** Gives the real process the registers of a thread. */
+  load(thread: ThreadContext): void {
+    const { tracee } = this;
+    tracee.flush();
+    if (this.#vectorsOf !== thread) {
+      this.saveVectors();
+      tracee.setVectors(thread.vectors);
+    }
+    if (tracee.holder !== thread || thread.changed === 'all') tracee.setRegisters(thread.registers);
+    else if (thread.changed === 'result') tracee.setResult(getWord(thread.registers, places.rax));
+    this.#vectorsOf = thread;
+    tracee.holder = thread;
+    thread.changed = 'none';
+  }
+
+  /** Brings the `vectors` of all its threads up to date, so that they can be read or replaced. */
+  saveVectors(): void {
+    if (this.#vectorsOf !== undefined) this.#vectorsOf.vectors = this.tracee.getVectors();
+    this.#vectorsOf = undefined;
+  }
+
+  noteShrunk(): void {
+    this.#measuredAt = undefined;
+  }
+
+  /** Returns the private memory that it has touched, with what it has inherited. */
+  touchedBytes(): number {
+    if (this.#measuredAt !== this.tracee.touchedPages) {
+      this.#measuredBytes = this.tracee.measure();
+      this.#measuredAt = this.tracee.touchedPages;
+    }
+    return this.#measuredBytes;
+  }
+
+  /** A page that it has copied from its parent's is not counted, so this is never too much. */
+  ownBytes(): number {
+    return Math.max(0, this.touchedBytes() - this.inheritedBytes);
+  }
+}

@@ -1,0 +1,220 @@
+/** The real processes of one container, as the kernel's `Processor`. */
+
+import { pageBytes } from '../../../protocol/files/pages.ts';
+import { type SavedObject, SavesItself } from '../../../engine/saves-itself.ts';
+import { x86Abi } from '../../../kernel/linux/x86-64-abi.ts';
+import { type AddressRange, protections } from '../../../kernel/memory/address-space.ts';
+import type { Backing, Clock, Processor, SignalFrame } from '../../../kernel/processes/processor.ts';
+import { features, findPatches, type Patch } from './cpuid.ts';
+import { firstProcess } from './first-process.ts';
+import { copyThreads, killThreads } from './frozen-processes.ts';
+import { getWord, pathOfDescriptor, setWord } from './own-calls.ts';
+import { RealMemory, type ThreadContext } from './real-memory.ts';
+import { releaseSavedFiles, SharedFiles } from './shared-files.ts';
+import { popFrame, pushFrame } from './signal-frames.ts';
+import { elfMachine, vdsoAt } from './stub.ts';
+import { runThread } from './thread-turns.ts';
+import { initialRegisters, places } from './tracee.ts';
+
+const namedPlaces = { stack: places.rsp, threadPointer: places.fs, instruction: places.rip, result: places.rax } as const;
+/** MAP_FIXED and MAP_NORESERVE, with MAP_SHARED, MAP_PRIVATE or also MAP_ANONYMOUS. */
+const mapFlags = { shared: 0x4011, private: 0x4012, zeros: 0x4032 } as const;
+/** AT_HWCAP, AT_SYSINFO_EHDR and AT_MINSIGSTKSZ */
+const auxiliaryVector = [[16, features.edx], [33, vdsoAt], [51, 2048]] as const;
+
+/** By the paths of real files, which never change. */
+const knownPatches = new Map<string, readonly Patch[]>();
+
+/** Its state is private, so whatever lists the state of an actor sees nothing of it. */
+export class RealProcessor extends SavesItself implements Processor {
+  /** All that a copy of it has, as in a trace. No replay continues from a state with this field. */
+  readonly notSaved = 'the memory of a Linux program';
+  readonly #threads = new Map<number, ThreadContext>();
+  readonly #memories = new Set<RealMemory>();
+  readonly #shared = new SharedFiles(() => {
+    for (const { tracee } of this.#memories) tracee.flush();
+  });
+  /** What it has used at the last measurement, and every page that may have been added since. */
+  #bytesAtMost = Number.POSITIVE_INFINITY;
+
+  get abi() {
+    return x86Abi;
+  }
+  get elfMachine() {
+    return elfMachine;
+  }
+  get auxiliaryVector() {
+    return auxiliaryVector;
+  }
+  get shared() {
+    return this.#shared;
+  }
+
+  #thread(id: number): ThreadContext {
+    return this.#threads.get(id) as ThreadContext;
+  }
+
+  #add(id: number, memory: RealMemory, registers: Int32Array, vectors: Buffer): void {
+    memory.threadCount++;
+    this.#memories.add(memory);
+    this.#threads.set(id, { memory, registers, vectors, changed: 'all' });
+  }
+
+  start(id: number): void {
+    const { tracee, bytes, vectors } = firstProcess();
+    this.#add(id, new RealMemory(tracee.fork(), bytes), initialRegisters(), vectors);
+  }
+
+  clone(parentId: number, id: number, sharesMemory: boolean): void {
+    const parent = this.#thread(parentId);
+    const { memory } = parent;
+    memory.saveVectors();
+    const copy = sharesMemory ? memory : new RealMemory(memory.tracee.fork(), memory.touchedBytes());
+    if (copy !== memory) copy.parent = memory;
+    this.#add(id, copy, parent.registers.slice(), parent.vectors);
+  }
+
+  end(id: number): void {
+    const { memory } = this.#thread(id);
+    this.#threads.delete(id);
+    if (--memory.threadCount > 0) return;
+    memory.tracee.kill();
+    this.#memories.delete(memory);
+    const [heir, ...others] = this.#memories.values().filter(({ parent }) => parent === memory);
+    if (heir === undefined) return;
+    for (const other of others) other.parent = heir;
+    heir.parent = memory.parent;
+    heir.inheritedBytes = memory.inheritedBytes;
+    this.#bytesAtMost = Number.POSITIVE_INFINITY;
+  }
+
+  run(id: number, clock: Clock) {
+    const thread = this.#thread(id);
+    const { tracee } = thread.memory;
+    const stop = runThread(thread, clock);
+    this.#bytesAtMost += pageBytes * (tracee.touchedPages - thread.memory.countedPages);
+    thread.memory.countedPages = tracee.touchedPages;
+    return stop;
+  }
+
+  getRegister(id: number, name: keyof typeof namedPlaces): number {
+    return getWord(this.#thread(id).registers, namedPlaces[name]);
+  }
+
+  setRegister(id: number, name: keyof typeof namedPlaces, value: number): void {
+    const thread = this.#thread(id);
+    setWord(thread.registers, namedPlaces[name], value);
+    thread.changed = name === 'result' && thread.changed !== 'all' ? 'result' : 'all';
+  }
+
+  repeatCall(id: number): void {
+    // `syscall` has two bytes.
+    this.setRegister(id, 'instruction', this.getRegister(id, 'instruction') - 2);
+    this.setRegister(id, 'result', getWord(this.#thread(id).registers, places.call));
+  }
+
+  enterHandler(id: number, frame: SignalFrame): boolean {
+    const thread = this.#thread(id);
+    thread.memory.saveVectors();
+    if (!pushFrame(thread.memory.tracee, thread.registers, thread.vectors, frame)) return false;
+    // The handler begins with the default control words of x87 and SSE.
+    thread.vectors = Buffer.concat([firstProcess().vectors.subarray(0, 32), thread.vectors.subarray(32)]);
+    thread.changed = 'all';
+    return true;
+  }
+
+  leaveHandler(id: number) {
+    const thread = this.#thread(id);
+    thread.memory.saveVectors();
+    thread.vectors = Buffer.from(thread.vectors);
+    thread.changed = 'all';
+    return popFrame(thread.memory.tracee, thread.registers, thread.vectors);
+  }
+
+  peek(id: number, at: number, size: number): Buffer {
+    return this.#thread(id).memory.tracee.peek(at, size);
+  }
+
+  write(id: number, at: number, bytes: Uint8Array): boolean {
+    return this.#thread(id).memory.tracee.write(at, bytes);
+  }
+
+  map(id: number, { start, end }: AddressRange, protection: number, backing?: Backing): void {
+    const tracee = this.#changed(id);
+    if (backing === undefined) return tracee.queue(['mmap', start, end - start, protection, mapFlags.zeros, -1]);
+    const { from, offset, isShared } = backing;
+    const path = typeof from === 'string' ? from : pathOfDescriptor(this.#shared.descriptorOf(from));
+    // It has no descriptor, so the file gets 0.
+    const flags = isShared ? mapFlags.shared : mapFlags.private;
+    tracee.queue(['open', path, isShared ? 2 : 0], ['mmap', start, end - start, protection, flags, 0, offset], ['close', 0]);
+    if (isShared || !(protection & protections.execute)) return;
+    for (const patch of from === path ? knownPatches.getOrInsertComputed(path, findPatches) : findPatches(path)) {
+      const at = start + patch.offset - offset;
+      if (start <= at && at < end) tracee.patch(at, patch.word);
+    }
+  }
+
+  unmap(id: number, { start, end }: AddressRange): void {
+    this.#changed(id).queue(['munmap', start, end - start]);
+  }
+
+  protect(id: number, { start, end }: AddressRange, protection: number): void {
+    this.#thread(id).memory.tracee.queue(['mprotect', start, end - start, protection]);
+  }
+
+  discard(id: number, { start, end }: AddressRange): void {
+    // MADV_DONTNEED
+    this.#changed(id).queue(['madvise', start, end - start, 4]);
+  }
+
+  move(id: number, { start, end }: AddressRange, to: number): void {
+    // MREMAP_MAYMOVE and MREMAP_FIXED
+    this.#changed(id).queue(['mremap', start, end - start, end - start, 3, to]);
+  }
+
+  /** Returns the real process of a thread, which is about to give up pages. */
+  #changed(id: number) {
+    const { memory } = this.#thread(id);
+    memory.noteShrunk();
+    return memory.tracee;
+  }
+
+  bytesOf(id: number): number {
+    return this.#thread(id).memory.touchedBytes() - firstProcess().bytes;
+  }
+
+  usedBytes(): number {
+    this.#shared.writtenBytes = 0;
+    this.#bytesAtMost = this.#memories.values().reduce((sum, memory) => sum + memory.ownBytes(), this.#shared.usedBytes());
+    return this.#bytesAtMost;
+  }
+
+  usesMoreThan(bytes: number): boolean {
+    return this.#bytesAtMost + this.#shared.writtenBytes > bytes && this.usedBytes() > bytes;
+  }
+
+  /** Kills all processes at once, as a power cut does. */
+  release(): void {
+    for (const { tracee } of this.#memories) tracee.kill();
+    this.#memories.clear();
+    this.#threads.clear();
+    this.#shared.release();
+  }
+
+  save(): SavedObject {
+    const frozen = copyThreads(this.#threads);
+    const files = this.#shared.save();
+    return {
+      restore: () => {
+        this.release();
+        this.#shared.restore(files);
+        for (const [id, { memory, registers, vectors }] of copyThreads(frozen)) this.#add(id, memory, registers, vectors);
+        this.#bytesAtMost = Number.POSITIVE_INFINITY;
+      },
+      release() {
+        killThreads(frozen);
+        releaseSavedFiles(files);
+      },
+    };
+  }
+}

@@ -38,6 +38,7 @@ export const assumptionNames = [
   'catalogue-images',
   'go',
   'node',
+  'linux',
   'fast-forward',
 ] as const;
 

@@ -145,6 +145,11 @@ export interface ContainerProgram {
   go?: string;
   /** A program for Node.js: its script in JavaScript or TypeScript, relative to the story. Once read, it is its name. */
   node?: string;
+  /**
+   * The source of a real image, whose programs run: `docker`, `/`, or an archive or a root folder, relative to the story.
+   * Once it is loaded, this and `program` have its name.
+   */
+  linux?: string;
   /** Hidden or ignored files and folders that the image of that program has, relative to its `package.json`. */
   include?: readonly string[];
   /** Programs that commands can run, by the path of their executable. Each is named as in `program`. */
@@ -300,8 +305,8 @@ export const programAnnotation = 'troupe/workload';
 export const forwardLabel = 'troupe/forward';
 
 /** Returns the name of the program that runs unchanged on the kernel, if a workload has one. */
-export function unchangedProgramOf({ go, node }: ContainerProgram): string | undefined {
-  return go ?? node;
+export function unchangedProgramOf({ go, node, linux }: ContainerProgram): string | undefined {
+  return go ?? node ?? linux;
 }
 
 /** The pod label that names a list of programs. Each new pod with the label gets the next program of the list. */

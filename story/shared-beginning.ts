@@ -55,12 +55,14 @@ function setUpOf({ story, manifests, skipsFingerprint = false }: PreparedStory):
 }
 
 /**
- * Users' code may keep state of its own, except in Go. That of a Node.js process cannot be saved. The counters of messages
+ * Users' code may keep state of its own, except in Go. That of a real process cannot be saved. The counters of messages
  * belong to one story.
  */
 export function canStartLate({ story, code, trustsPrograms = false }: PreparedStory): boolean {
   const { addons = [], servers } = story.cluster ?? {};
-  const trusted = addons.filter(({ go, node }) => go !== undefined || (trustsPrograms && node === undefined));
+  const trusted = addons.filter(
+    ({ go, node, linux }) => go !== undefined || (trustsPrograms && (node ?? linux) === undefined),
+  );
   const files = trusted.flatMap(({ file, sources }) => sources.map((source) => join(dirname(file), source)));
   if (trusted.length < addons.length || code.some((file) => !files.includes(file)) || servers !== undefined)
     return false;

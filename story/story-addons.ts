@@ -2,8 +2,16 @@
 
 import { relative } from 'node:path';
 import { findAddonModule } from '../cluster/addons/load-addons.ts';
+import type { ContainerProgram } from '../protocol/container-program.ts';
+import { deepEqual } from '../protocol/deep-equal.ts';
 import { InputError, type Mistake } from '../protocol/text/input-error.ts';
-import { type AddonModule, languageDefaults, languageOf } from '../runtimes/modules/addon-module.ts';
+import {
+  type AddonModule,
+  defaultsOf,
+  isNamedSource,
+  type Language,
+  languageOf,
+} from '../runtimes/modules/addon-module.ts';
 import type { Story, StoryCluster } from './format/story.ts';
 import type { YamlSource } from './yaml-source.ts';
 
@@ -33,7 +41,8 @@ export function loadAddons(source: YamlSource, folder: string): AddonModule[] {
 export function withAddonPaths(cluster: StoryCluster, folder?: string): object {
   const { addons, images, ...rest } = cluster;
   if (addons === undefined) return cluster;
-  const pathOf = ({ file }: AddonModule) => (folder === undefined ? file : relative(folder, file));
+  const pathOf = ({ file }: AddonModule) =>
+    folder === undefined || isNamedSource(file) ? file : relative(folder, file).replace(/^docker$/, './docker');
   const ofImages = new Set<AddonModule>();
   const written = images?.map((image) => {
     const { program = '' } = image.workload ?? {};
@@ -41,19 +50,30 @@ export function withAddonPaths(cluster: StoryCluster, folder?: string): object {
     if (module === undefined) return image;
     ofImages.add(module);
     const language = languageOf(module);
-    if (language !== undefined) {
-      const defaults: Readonly<Record<string, unknown>> = languageDefaults[language];
-      const written = Object.entries({ ...image.workload, [language]: pathOf(module) || '.' }).filter(
-        ([field, value]) => field !== 'program' && !(field in defaults && `${value}` === `${defaults[field]}`),
-      );
-      return { ...image, workload: Object.fromEntries(written) };
-    }
+    if (language !== undefined)
+      return {
+        ...image,
+        workload: { ...writtenFields(image.workload, language, module), [language]: pathOf(module) || '.' },
+      };
     return { ...image, workload: { ...image.workload, program: program.replace(/^[^#]*/, () => pathOf(module)) } };
   });
   const paths = addons.filter((module) => !ofImages.has(module)).map(pathOf);
   return ofImages.size === 0
     ? { ...cluster, addons: paths }
     : { ...rest, images: written, ...(paths.length > 0 && { addons: paths }) };
+}
+
+/** Returns the fields of a workload without those that its unchanged program has given it. */
+function writtenFields(workload: ContainerProgram | undefined, language: Language, module: AddonModule): object {
+  const { program, files, ...rest } = workload ?? {};
+  const defaults = defaultsOf(language, module);
+  const without = (fields: object, given: object = {}) =>
+    Object.entries(fields).filter(([field, value]) => !deepEqual(value, Reflect.get(given, field)));
+  const ownFiles = without(files ?? {}, defaults.files);
+  return {
+    ...Object.fromEntries(without(rest, defaults)),
+    ...(ownFiles.length > 0 && { files: Object.fromEntries(ownFiles) }),
+  };
 }
 
 /** Returns the same for a whole story. */

@@ -4,12 +4,13 @@ import { isAbsolute, join } from 'node:path';
 import { loadUnchangedProgram, readProgramModule } from '../cluster/addons/load-addons.ts';
 import type { RegistryImage } from '../protocol/container-program.ts';
 import { InputError } from '../protocol/text/input-error.ts';
-import { type AddonModule, programNameOf } from '../runtimes/modules/addon-module.ts';
+import { type AddonModule, dockerSource, programNameOf } from '../runtimes/modules/addon-module.ts';
 import type { StoryCluster } from './format/story.ts';
 
 const servers = [
   'go',
   'node',
+  'linux',
   'program',
   'forward',
   'ingressController',
@@ -23,8 +24,11 @@ function pathIn(folder: string, path = ''): string {
 }
 
 /** @throws InputError if the clients of an image have nothing to call */
-function checkClients({ image, workload: { clients, go, node, program } = {} }: RegistryImage, folder: string): void {
-  const path = go ?? node ?? program?.split('#')[0];
+function checkClients(
+  { image, workload: { clients, go, node, linux, program } = {} }: RegistryImage,
+  folder: string,
+): void {
+  const path = go ?? node ?? linux ?? program?.split('#')[0];
   if (clients === undefined || clients.adapter !== undefined) return;
   const file = pathIn(folder, path);
   if (path === undefined) {
@@ -51,8 +55,8 @@ export class ImagePrograms {
 
   /** Returns an image with the name of its program in place of the path, which is relative to `folder`. @throws InputError */
   load(image: RegistryImage, folder: string): RegistryImage {
-    const { go, node, program, executables } = image.workload ?? {};
-    const path = go ?? node ?? program?.split('#')[0];
+    const { go, node, linux, program, executables } = image.workload ?? {};
+    const path = go ?? node ?? linux ?? program?.split('#')[0];
     checkClients(image, folder);
     if (image.workload?.include !== undefined && node === undefined) {
       const what = `the image ${image.image} has "include", which only a Node.js program can have`;
@@ -65,9 +69,10 @@ export class ImagePrograms {
       const what = `the image ${image.image} has both "${own}" and "${rival}", and only one can answer its requests`;
       throw new InputError([{ file: pathIn(folder, path), what, fix: 'remove one of them' }]);
     }
-    if (own === 'go' || own === 'node') {
+    if (own === 'go' || own === 'node' || own === 'linux') {
       const context = { loaded: this.#modules, known: this.#known, mayBuild: this.#mayLoad === undefined };
-      const [module, running] = loadUnchangedProgram(own, pathIn(folder, path), workload, context);
+      const source = linux === dockerSource ? linux : pathIn(folder, path).replace(/^docker$/, './docker');
+      const [module, running] = loadUnchangedProgram(own, source, image, context);
       this.#modules.push(module);
       workload = running;
     }

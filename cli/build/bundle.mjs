@@ -27,12 +27,14 @@ const ownPlaces = {
   renderChunk: (code, { fileName }) => linkToOutputFolder(code, fileName),
 };
 
-/** Keeps what runs Go and Node.js programs out of the modules that every run loads. */
+/** Keeps what runs unchanged programs out of the modules that every run loads. */
 const lazyRuntimes = {
   name: 'lazy-runtimes',
   resolveId(source, importer) {
-    const [, language] = /\/(go|node)\/program\.ts$/.exec(source) ?? [];
-    return importer && language ? join(root, `runtimes/${language}/lazy-program.ts`) : null;
+    if (!importer) return null;
+    const path = withSlashes(relative(root, join(importer, '..', source)));
+    const isHeavy = /^runtimes\/((go|node)\/program|linux\/images\/loader)\.ts$/.test(path);
+    return isHeavy ? join(root, path.replace(/\w+\.ts$/, 'lazy-$&')) : null;
   },
 };
 

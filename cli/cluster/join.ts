@@ -5,6 +5,7 @@ import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { parseRoles } from '../../deploy/hosts/role-claims.ts';
 import { natsOptionsOf } from '../../deploy/join/machine-keys.ts';
 import { inboxOf } from '../../deploy/nats/permissions.ts';
+import { type AddonModule, linuxPrefix } from '../../runtimes/modules/addon-module.ts';
 import { nodeGroupsOf } from '../../story/story-cluster.ts';
 import {
   accessArgs,
@@ -100,7 +101,7 @@ export const command = defineCommand({
   async run({ args, rawArgs }) {
     const line = parseJoinLine(args, ['nodes', 'control', 'operator', 'addon', 'actor', 'watcher']);
     const source = line ?? (await parseOwnNats(args));
-    const modules = [...new Set(repeatedValues(rawArgs, 'addon').map((path) => readAddonModule(path)))];
+    const modules = [...new Set(repeatedValues(rawArgs, 'addon').map(readHostModule))];
     const roles = explainErrors(() => parseRoles(repeatedValues(rawArgs, 'role').join(','), modules));
     const counted = (['nodes', 'hollow-nodes'] as const).find((name) => args[name] !== undefined);
     if (args.config !== undefined && counted !== undefined)
@@ -195,6 +196,11 @@ export const command = defineCommand({
     );
   },
 });
+
+function readHostModule(path: string): AddonModule {
+  if (!path.startsWith(linuxPrefix)) return readAddonModule(path);
+  return { file: path, isImageSource: true, sources: [], hash: '', names: [], components: [] };
+}
 
 function serverNeedsTokenError(): UsageError {
   return new UsageError('--serve-nats needs a token for control hosts', 'use the line of troupe cluster token control');

@@ -50,7 +50,8 @@ export function reportJoin(
   ];
   const line = `joined  ${parts.join('  ')}`;
   print(line);
-  for (const module of options.modules) print(`add-on ${describeModule(module)}`);
+  for (const module of options.modules)
+    print(module.isImageSource ? `images from ${module.file}` : `add-on ${describeModule(module)}`);
   const otherHosts = Object.keys(document.hosts)
     .filter((name) => name !== host && !children.includes(name))
     .sort();

@@ -81,7 +81,8 @@ function withAddons(
 function describeChanges(before: readonly AddonModule[], now: readonly AddonModule[]): string[] {
   const notIn = (modules: readonly AddonModule[]) => (module: AddonModule) =>
     !modules.some(({ hash }) => hash === module.hash);
-  const byName = (modules: readonly AddonModule[]) => new Map(modules.map(({ file, hash }) => [basename(file), hash]));
+  const byName = (modules: readonly AddonModule[]) =>
+    new Map(modules.map(({ file, hash, linux }) => [linux?.image ?? basename(file), hash]));
   const gone = byName(before.filter(notIn(now)));
   const added = byName(now.filter(notIn(before)));
   return [...new Set([...gone.keys(), ...added.keys()])].map((name) => {

@@ -3,7 +3,14 @@
 import { basename } from 'node:path';
 import { readAddonModule } from '../../cluster/addons/load-addons.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
-import { type AddonModule, describeModule, nodePrefix } from '../../runtimes/modules/addon-module.ts';
+import { allowImage, hasImage, readImagesOf } from '../../runtimes/linux/modules.ts';
+import {
+  type AddonModule,
+  describeModule,
+  linuxPrefix,
+  machineSource,
+  nodePrefix,
+} from '../../runtimes/modules/addon-module.ts';
 import { describeDifferences, withIncludeOf } from '../../runtimes/node/modules.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import { input, option } from '../shared/cli-command.ts';
@@ -33,6 +40,11 @@ export function supplyAddons<Header extends TraceHeader>(
       ? 'the trace has no add-ons'
       : `its add-ons are ${addons.flatMap(({ names }) => names).join(', ')}`;
   for (const path of repeatedValues(rawArgs, 'addon')) {
+    if (path.startsWith(linuxPrefix)) {
+      for (const [recorded, given] of readImagesOf(path, addons))
+        addons[addons.indexOf(recorded)] = chooseImage(path, recorded, given, takesChanged(recorded));
+      continue;
+    }
     const isScript = addons.some(({ node }) => node !== undefined && basename(node.script) === basename(path));
     const read = readAddonModule(isScript && !path.startsWith(nodePrefix) ? `${nodePrefix}${path}` : path);
     const given = withIncludeOf(addons, read);
@@ -59,4 +71,22 @@ export function supplyAddons<Header extends TraceHeader>(
   }
   for (const line of addons.flatMap(describeDifferences)) printNote(line);
   return cluster?.addons === undefined ? header : { ...header, cluster: { ...cluster, addons } };
+}
+
+/** Returns the module that runs for a recorded image, and notes that the user allows it. @throws InputError */
+function chooseImage(option: string, recorded: AddonModule, given: AddonModule, takesChanged: boolean): AddonModule {
+  const { names } = recorded;
+  const digestOf = ({ linux }: AddonModule) => linux?.digest.slice(0, 'sha256:'.length + 12);
+  const subject = given.file === machineSource ? 'what is installed on this machine' : 'the image';
+  const change = `${subject} has the digest ${digestOf(given)}, but the trace was recorded with ${digestOf(recorded)}`;
+  if (given.hash !== recorded.hash) {
+    if (!takesChanged && !hasImage(recorded)) {
+      const fix = 'pass that version; only replay and rerun can try a changed one';
+      throw new InputError([{ file: `--addon ${option}`, what: `${given.linux?.image}: ${change}`, fix }]);
+    }
+    printNote(`${given.linux?.image}: ${change}. The ${takesChanged ? 'new' : 'recorded'} one runs`);
+    if (takesChanged) return { ...given, names, programs: names };
+  }
+  allowImage(recorded, given);
+  return recorded;
 }

@@ -123,7 +123,14 @@ function summaryJson({ header, index, span, isComplete }: TraceReader, found: Tr
   return {
     ...headerFields,
     cluster: cluster?.name,
-    ...(cluster?.addons && { addons: cluster.addons.map(({ file, hash, names }) => ({ file, hash, names })) }),
+    ...(cluster?.addons && {
+      addons: cluster.addons.map(({ file, hash, names, linux }) => ({
+        file,
+        hash,
+        names,
+        ...(linux && { digest: linux.digest, layers: linux.layers }),
+      })),
+    }),
     ...(story !== undefined && { story: { file: story.file, set: story.set } }),
     isWhole: isComplete && found.gaps.length === 0 && found.damage.length === 0,
     ...span,

@@ -54,7 +54,7 @@ COMMANDS
     let played: PlayedTrace | undefined;
     try {
       // An add-on that a test has imported has no hash to compare.
-      const header = supplyAddons(headerOf(reader), rawArgs, ({ sources }) => sources.length === 0);
+      const header = supplyAddons(headerOf(reader), rawArgs, ({ sources, linux }) => sources.length === 0 && !linux);
       const missing = missingLinesUntil(reader);
       for (const line of missing) printNote(line);
       // A walk needs messages.

@@ -6,9 +6,11 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:pat
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { type Addon, placeOf, tokenOf } from '../../actors/addons/addon.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
-import { isGoProgram } from '../../runtimes/go/modules.ts';
-import { type AddonModule, languageOf, nodePrefix } from '../../runtimes/modules/addon-module.ts';
+import { isGoProgram, readGoModule } from '../../runtimes/go/modules.ts';
+import { checkConsent } from '../../runtimes/linux/modules.ts';
+import { type AddonModule, languageOf, linuxPrefix, nodePrefix } from '../../runtimes/modules/addon-module.ts';
 import { findRecordedModule } from '../../runtimes/modules/recorded-modules.ts';
+import { readNodeModule } from '../../runtimes/node/modules.ts';
 import { runtimes } from '../../runtimes/runtimes.ts';
 import { checkAddons } from './check-addons.ts';
 import { checkPrograms, isProgram } from './check-programs.ts';
@@ -36,8 +38,12 @@ const threadKeyOf = ({ hash }: AddonModule) => `troupe add-on ${hash}`;
  * @throws InputError if it cannot be read or exports no valid add-on
  */
 export function readAddonModule(path: string): AddonModule {
-  if (path.startsWith(nodePrefix)) return runtimes.node.read(path.slice(nodePrefix.length), []);
-  return isGoProgram(path) ? runtimes.go.read(path, []) : readModule(path, false);
+  if (path.startsWith(linuxPrefix)) {
+    const fix = `name it in the file of --images: { image: NAME, workload: { linux: ${path.slice(linuxPrefix.length)} } }`;
+    throw new InputError([{ file: `--addon ${path}`, what: 'is only for traces, and for hosts that join', fix }]);
+  }
+  if (path.startsWith(nodePrefix)) return readNodeModule(path.slice(nodePrefix.length));
+  return isGoProgram(path) ? readGoModule(path) : readModule(path, false);
 }
 
 /** Does the same for a module that an image names, which must export a program. */
@@ -132,6 +138,7 @@ function contentsOf(addons: readonly Addon[]): Pick<AddonModule, 'names' | 'comp
 
 /** Returns the add-ons of several modules. @throws InputError if one cannot be loaded, or they do not fit together */
 export function addonsOfModules(modules: readonly AddonModule[], taken: TakenNames): Addon[] {
+  checkConsent(modules);
   const all = modules.map((module) => [shownPath(module.file), addonsOfModule(module)] as const);
   checkTogether(all, taken);
   return all.flatMap(([, addons]) => addons);

@@ -10,6 +10,7 @@ function refuse(file: string, subject: string): never {
   throw new InputError([{ file, what: `${subject} cannot run in a browser`, fix: 'run the story with "troupe run"' }]);
 }
 
+const programKinds = { go: 'a Go program', node: 'a Node.js program', linux: 'a real image' };
 const refuseAddon = (file: string) => refuse(file, 'an add-on');
 
 export const readAddonModule = refuseAddon satisfies typeof Loader.readAddonModule;
@@ -18,7 +19,7 @@ export const findAddonModule = refuseAddon satisfies typeof Loader.findAddonModu
 export const addonsOfModule = (({ file }) => refuseAddon(file)) satisfies typeof Loader.addonsOfModule;
 export const addonsOfModules = ((modules) => modules.flatMap(addonsOfModule)) satisfies typeof Loader.addonsOfModules;
 export const loadUnchangedProgram = ((language, path) =>
-  refuse(path, language === 'go' ? 'a Go program' : 'a Node.js program')) satisfies typeof Loader.loadUnchangedProgram;
+  refuse(path, programKinds[language])) satisfies typeof Loader.loadUnchangedProgram;
 export const changedActorsOf = (() => []) satisfies typeof Changes.changedActorsOf;
 export const xstateChart: ChartFactory = ({ kind }) => refuseAddon(kind);
 

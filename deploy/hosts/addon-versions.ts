@@ -9,7 +9,14 @@ import { basename } from 'node:path';
 import type { Addon } from '../../actors/addons/addon.ts';
 import { addonsOfModule } from '../../cluster/addons/load-addons.ts';
 import { listWords } from '../../protocol/text/lists.ts';
-import { type AddonModule, languageOf, nodePrefix } from '../../runtimes/modules/addon-module.ts';
+import { optionOf, readImagesOf } from '../../runtimes/linux/modules.ts';
+import {
+  type AddonModule,
+  isNamedSource,
+  languageOf,
+  machineSource,
+  nodePrefix,
+} from '../../runtimes/modules/addon-module.ts';
 import { withIncludeOf } from '../../runtimes/node/modules.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import type { ClusterDocument, HostEntry } from './cluster-document.ts';
@@ -31,7 +38,7 @@ export function checkAddons({ frame }: ClusterDocument, own: readonly AddonModul
   if (lacking.length > 0) {
     const ways = lacking.map(howToGet);
     const copies = [...new Set(ways.map(({ copy }) => copy))].join('; ');
-    const options = ways.map(({ given }) => `--addon ${given}`).join(' ');
+    const options = [...new Set(ways.map(({ given }) => `--addon ${given}`))].join(' ');
     throw refuse(`${uses(lacking)}, which this host lacks`, `${copies}, and add ${options}`);
   }
   const changed = missing[0] as AddonModule;
@@ -40,9 +47,12 @@ export function checkAddons({ frame }: ClusterDocument, own: readonly AddonModul
   throw refuse(`${uses([changed])}, but ${other.file} has the hash ${other.hash}`, fix);
 }
 
-/** Returns a host's modules with the files that the images of its cluster include. @throws InputError */
+/** Returns a host's modules with the files that the images of its cluster include, and with its real images. @throws InputError */
 export function withIncludedFiles({ frame }: ClusterDocument, own: readonly AddonModule[]): AddonModule[] {
-  return own.map((module) => withIncludeOf(frame.addons ?? [], module));
+  const { addons = [] } = frame;
+  return own.flatMap((module) =>
+    module.isImageSource ? readImagesOf(module.file, addons).map(([, read]) => read) : withIncludeOf(addons, module),
+  );
 }
 
 /** Checks the modules of `troupe up` as its join will. They may be other versions. @throws HostsError */
@@ -52,11 +62,19 @@ export function checkFoundersAddons(document: ClusterDocument, host: string, own
 
 /** Returns the options with which a host names its copies of the cluster's modules. */
 export function addonOptionsOf({ frame }: ClusterDocument): string[] {
-  return (frame.addons ?? []).map((module) => `--addon ${howToGet(module).given}`);
+  return [...new Set(frame.addons?.map((module) => `--addon ${howToGet(module).given}`))];
 }
 
 /** Returns what a host has to copy to get a module, and how `--addon` names it then. */
 function howToGet(module: AddonModule): { copy: string; given: string } {
+  if (module.linux !== undefined) {
+    const { source } = module.linux;
+    const ofNamed = source === machineSource ? 'install the same packages' : 'get the same image with Docker or Podman';
+    return {
+      copy: isNamedSource(source) ? ofNamed : `copy ${source} from a running host`,
+      given: optionOf(module.linux, false),
+    };
+  }
   if (module.go !== undefined)
     return { copy: 'copy the same source, or the .wasm file from troupe generate wasm', given: 'PATH' };
   if (module.node !== undefined)
@@ -135,7 +153,7 @@ export function localModulesOf(
     const own = loaded.find(({ hash }) => hash === module.hash);
     if (own === undefined || languageOf(own) === undefined) return own ?? [];
     // The cluster has chosen the name of an unchanged program.
-    return { ...module, file: own.file, ...(own.node && { node: own.node }) };
+    return { ...module, file: own.file, ...(own.node && { node: own.node }), ...(own.linux && { linux: own.linux }) };
   });
   return ownAddons === undefined ? shared : [...(shared ?? []), ...ownAddons];
 }
@@ -145,7 +163,8 @@ function scriptOf({ names: [name = ''] }: AddonModule): string {
   return name.replace(/^(@[^/]*\/)?[^/]*\//, '').replace(/@\w+$/, '');
 }
 
-function nameOf({ file, go, names }: AddonModule): string {
+function nameOf({ file, go, linux, names }: AddonModule): string {
+  if (linux !== undefined) return linux.image;
   // A package and its binary are the same program.
   if (go !== undefined) return basename(names[0] ?? '').replace(/@\w+$/, '');
   return basename(file.replaceAll('\\', '/'));

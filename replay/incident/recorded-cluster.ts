@@ -7,6 +7,7 @@ import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { CloudNodeGroup } from '../../protocol/messages/cloud.ts';
 import { groupLabel, type NodeConfig } from '../../protocol/node-config.ts';
 import type { KubernetesObject, Node } from '../../protocol/objects.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { listNames } from '../../protocol/text/lists.ts';
 import type { AddonModule } from '../../runtimes/modules/addon-module.ts';
 import type { StoryCluster, StoryNodeGroup } from '../../story/format/story.ts';
@@ -58,6 +59,7 @@ export function recordedClusterOf(incident: Incident): RecordedCluster {
 function frameOf(spec: ClusterSpec): StoryCluster {
   const { name, version, masterZones, controlPlane, settings, images, nodeGroups = [] } = spec;
   const addons = addonsOf(spec);
+  checkImages(images, addons);
   const replicas = Object.entries(controlPlaneComponents)
     .filter(([, token]) => controlPlane[token] !== singleControlPlane[token])
     .map(([component, token]) => [component, controlPlane[token]]);
@@ -71,6 +73,16 @@ function frameOf(spec: ClusterSpec): StoryCluster {
     ...(images.length > 0 && { images }),
     ...(addons.length > 0 && { addons }),
   };
+}
+
+/** A real image without its module would be pulled and run with the story, although the user has not allowed it. */
+function checkImages(images: ClusterSpec['images'], addons: readonly AddonModule[]): void {
+  for (const { image, workload: { linux, program } = {} } of images) {
+    const module = addons.find(({ programs }) => program !== undefined && programs?.includes(program));
+    if (image !== undefined && (linux === undefined || module?.linux !== undefined)) continue;
+    const what = `has the image ${image} without its digests`;
+    throw new InputError([{ file: 'the trace', what, fix: 'record the run again' }]);
+  }
 }
 
 /** Returns the modules of a recorded cluster, at their paths on this machine. @throws InputError where one is not here */

@@ -1,6 +1,7 @@
 /** A user's module with add-ons, as the specification of a cluster names it. */
 
 import { basename } from 'node:path';
+import type { ContainerProgram } from '../../protocol/container-program.ts';
 
 /** A module, with the hash of its code. It is plain data, so traces, labs and hosts can pass it on. */
 export interface AddonModule {
@@ -23,6 +24,10 @@ export interface AddonModule {
   readonly go?: string;
   /** Set for a Node.js program. It has no `sources`, and `hash` is that of its code with its packages. */
   readonly node?: NodeImage;
+  /** Set for a real image. It has no `sources`, and `hash` is that of its name and digest. */
+  readonly linux?: ImageOrigin;
+  /** Set if `file` is only a host's `--addon linux:SOURCE`. Its cluster says which images come from there. */
+  readonly isImageSource?: true;
   /** Set if the starts of a Go program share the initialization of its packages. */
   readonly reusesInit?: true;
   /** Names the files of a Go program that only a build for Linux has. */
@@ -45,15 +50,41 @@ export interface NodeImage {
   readonly version: string;
 }
 
-/** The languages whose programs run unchanged. Each is a field of a workload and of a module. */
-export type Language = 'go' | 'node';
+/** Where a real image came from, and what it was. */
+export interface ImageOrigin {
+  /** `docker`, `/`, or the absolute path of an archive or a root folder. */
+  readonly source: string;
+  /** The `image` of its entry in the story. */
+  readonly image: string;
+  /** The digest of its configuration, of a root folder's files, or of what is installed on the machine. */
+  readonly digest: string;
+  /** The digests of its uncompressed layers, from the lowest. */
+  readonly layers: readonly string[];
+  /** What it gives a workload that does not set these fields. */
+  readonly defaults: Pick<ContainerProgram, 'entrypoint' | 'cmd' | 'user' | 'files'>;
+}
 
-export function languageOf({ go, node }: Pick<AddonModule, 'go' | 'node'>): Language | undefined {
-  return go !== undefined ? 'go' : node !== undefined ? 'node' : undefined;
+/** The source of the images in the user's Docker or Podman. */
+export const dockerSource = 'docker';
+/** The source of the machine's own programs. */
+export const machineSource = '/';
+
+/** Returns whether the source of an image is written in the same way in every folder. */
+export function isNamedSource(source: string): boolean {
+  return source === dockerSource || source === machineSource;
+}
+
+/** The languages whose programs run unchanged. Each is a field of a workload and of a module. */
+export type Language = 'go' | 'node' | 'linux';
+
+export function languageOf({ go, node, linux }: Pick<AddonModule, Language>): Language | undefined {
+  return go !== undefined ? 'go' : node !== undefined ? 'node' : linux !== undefined ? 'linux' : undefined;
 }
 
 /** Before a path, it says that the file is the script of a Node.js program, and no module with add-ons. */
 export const nodePrefix = 'node:';
+/** The same for the source of real images. It also begins the names of their programs. */
+export const linuxPrefix = 'linux:';
 
 /** The component of an add-on, and where it runs. */
 export interface AddonComponent {
@@ -64,8 +95,8 @@ export interface AddonComponent {
 }
 
 /** Names a module for people: `my-scheduler.ts (0a1b2c3d4e5f)`. */
-export function describeModule({ file, hash }: AddonModule): string {
-  return `${basename(file)} (${hash})`;
+export function describeModule({ file, hash, linux }: AddonModule): string {
+  return `${linux?.image ?? basename(file)} (${hash})`;
 }
 
 /** Returns the name of a program in a cluster, which is the same on every machine: `counter.ts`, `counter.ts#client`. */
@@ -77,4 +108,10 @@ export function programNameOf(file: string, exported = 'default'): string {
 export const languageDefaults = {
   go: { ports: [], entrypoint: ['/main'] },
   node: { ports: [], entrypoint: ['docker-entrypoint.sh'] },
+  linux: { ports: [], startupMs: 0, memoryBytes: 0 },
 } as const;
+
+/** Returns the defaults of an image that runs the unchanged program of a module. */
+export function defaultsOf(language: Language, { linux }: AddonModule): ContainerProgram {
+  return { ...languageDefaults[language], ...linux?.defaults };
+}

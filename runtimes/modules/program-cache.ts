@@ -97,3 +97,4 @@ class ProgramCache {
 
 export const goCache = new ProgramCache('go', '.wasm');
 export const nodeCache = new ProgramCache('node', '.image');
+export const linuxCache = new ProgramCache('linux', '.file');

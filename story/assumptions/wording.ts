@@ -66,6 +66,8 @@ const wordings: Partial<Record<AssumptionName, (parts: Parts) => string>> = {
     `${list(subjects)} ${word('uses', 'use')} no CPU time, and goroutines switch only where they block, unlock or make a system call, so most data races do not show`,
   node: ({ subjects, word }) =>
     `${list(subjects)} ${word('uses', 'use')} no CPU time, and ${word('its', 'their')} memory is not measured, so no limit slows or ends ${word('it', 'them')}`,
+  linux: ({ subjects, word }) =>
+    `${list(subjects)} ${word('uses', 'use')} no CPU time, and one thread runs at a time until its next system call, so most data races do not show`,
   'outside-servers': ({ subjects, word }) =>
     `${list(subjects)} ${word('is', 'are')} assumed to exist outside the cluster, and to answer every request`,
   'uncalled-services': ({ subjects, word }) =>
@@ -139,6 +141,7 @@ const briefs: Partial<Record<AssumptionName, (subjects: readonly string[]) => st
   'uncalled-services': (all) => `nothing calls ${list(all)}`,
   go: () => 'Go programs use no CPU time and show few data races',
   node: () => 'Node.js programs use no CPU time and no memory',
+  linux: () => 'Linux programs use no CPU time and show few data races',
   'fast-forward': () => 'idle heartbeats change nothing',
 };
 

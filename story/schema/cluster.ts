@@ -101,6 +101,11 @@ const workload: Schema = {
     ...(programSchema.properties as object),
     go: textSchema('A Go program: the folder of its main package, or a `.wasm` file from Troupe.', './cmd/manager'),
     node: textSchema('A Node.js program: the script that starts it, in JavaScript or TypeScript.', './server.ts'),
+    linux: textSchema(
+      "The source of the real image, whose programs run: `docker`, an archive, a root folder, or `/` for this machine's.",
+      'docker',
+      './postgres.tar',
+    ),
     include: {
       type: 'array',
       items: textSchema('A file or a folder.', '.output'),

@@ -67,7 +67,12 @@ function watcherProject(name: string): string {
 
 /** Starts a cluster with a pod for each container, which runs the program of a project. */
 function run(root: string, containers: readonly object[]) {
-  const [module, workload] = loadUnchangedProgram('go', root, {}, { loaded: [], known: [], mayBuild: true });
+  const [module, workload] = loadUnchangedProgram(
+    'go',
+    root,
+    { image: 'app' },
+    { loaded: [], known: [], mayBuild: true },
+  );
   const programs = [...(goAddonOf(module).programs ?? [])];
   const cluster = startTestCluster({ nodes: 1, images: [{ image: 'app', workload }], programs });
   const create = (kind: string, name: string, fields: object) =>

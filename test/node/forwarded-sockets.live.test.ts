@@ -29,7 +29,12 @@ test('bytes pass both ways, from a server that speaks first, and so does their e
     server.close();
     rmSync(folder, { recursive: true });
   });
-  const [module, workload] = loadUnchangedProgram('node', servedScript, {}, { loaded: [], known: [], mayBuild: true });
+  const [module, workload] = loadUnchangedProgram(
+    'node',
+    servedScript,
+    { image: 'app' },
+    { loaded: [], known: [], mayBuild: true },
+  );
   const images = [
     { image: 'client', workload },
     { image: 'database', workload: { forward: `${(server.address() as AddressInfo).port}`, ports: [5432] } },

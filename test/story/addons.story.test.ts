@@ -82,7 +82,7 @@ test('the results of a lab are kept when the project moves, but not when an impo
 test('a worker on another machine gets its files', () => {
   const job = { script: loadStory(storyFile(crashWhenRinging)), isWatched: false };
   const [{ file = '', hash = '' } = {}] =
-    unpackJob(packJob(job, []), join(folder, 'worker')).script.story.cluster?.addons ?? [];
+    unpackJob(packJob(job, []), join(folder, 'worker')).job.script.story.cluster?.addons ?? [];
   expect(file).toBe(join(folder, 'worker', bell));
   expect(readAddonModule(file).hash).toBe(hash);
 });

@@ -29,6 +29,7 @@ const ownWriters: Readonly<Record<string, readonly string[]>> = {
     'cli/check/report-cache.ts',
     'cli/check/repository.ts',
     'runtimes/go/build/',
+    'runtimes/linux/images/layer-cache.ts',
     'runtimes/modules/program-cache.ts',
     'cluster/manifests/render/',
     'deploy/container/image.ts',

@@ -21,7 +21,7 @@ export function checkValues(
   if (port !== undefined) parsePort(port);
   parseHostCount(args.hosts);
   const addons = repeatedValues([...rawArgs], 'addon');
-  const relative = addons.find((path) => !isAbsolute(path));
+  const relative = addons.find((path) => !isAbsolute(path) && !/^linux:([^=]+=)?(docker$|\/)/.test(path));
   if (relative !== undefined)
     throw new UsageError(
       `the service would not find --addon ${relative}`,

@@ -38,7 +38,7 @@ export const five = () => two + Number(readFileSync(__dirname + '/data/a/three.t
   const job = { script: loadStory([story]), isWatched: false };
   const packed = packJob(job, [join(here, 'data')]);
   rmSync(here, { recursive: true });
-  const { script, isWatched } = unpackJob(packed, there);
+  const { script, isWatched } = unpackJob(packed, there).job;
   expect(functionAt('checks.ts#five', script.folder)?.({})).toBe(5);
   expect([script.file, isWatched]).toEqual([story, false]);
   expect(() => packJob(job, [join(here, 'gone')])).toThrow('there is no such file or folder');
@@ -53,7 +53,7 @@ test('steps have their files of changes', () => {
     [],
   );
   rmSync(here, { recursive: true });
-  const moved = unpackJob(packed, there).script;
+  const moved = unpackJob(packed, there).job.script;
   const [movedStep = {}] = moved.story.story ?? [];
   expect(readFileSync(moved.changes.get(movedStep)?.path ?? '', 'utf8')).toBe('its lines');
 });
@@ -61,6 +61,6 @@ test('steps have their files of changes', () => {
 test('a story without files writes none', () => {
   const script = parseStory('{ name: a, cluster: { nodes: 1 } }', { file: 'a', folder: '' });
   const elsewhere = join(folder, 'elsewhere');
-  expect(unpackJob(packJob({ script, isWatched: true }, []), elsewhere).script.story).toEqual(script.story);
+  expect(unpackJob(packJob({ script, isWatched: true }, []), elsewhere).job.script.story).toEqual(script.story);
   expect(existsSync(elsewhere)).toBe(false);
 });

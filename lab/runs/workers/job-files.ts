@@ -16,12 +16,14 @@ import { imageOf } from '../../../runtimes/node/modules.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { packageFolder } from '../../../story/shipped-experiments.ts';
 import type { TrialJob } from '../trial/worker.ts';
+import { imagesOfJob, type JobImages } from './job-layers.ts';
 
 /** A job on its way to the workers. Its paths are relative to the root folder. */
 interface PackedJob {
   readonly job: TrialJob;
   /** The content of each file by its path. */
   readonly files: ReadonlyMap<string, Uint8Array>;
+  readonly images: JobImages;
 }
 
 /**
@@ -33,23 +35,24 @@ export function packJob(job: TrialJob, included: readonly string[]): Uint8Array 
   const { changes, code } = job.script;
   const paths = [...[...changes.values()].map(({ path }) => path), ...code, ...included.flatMap(filesAt)];
   const files = new Map(paths.map((path) => [pathFromRoot(path), readFileSync(path)]));
-  for (const module of job.script.story.cluster?.addons ?? [])
-    if (languageOf(module) !== undefined)
+  const { addons = [] } = job.script.story.cluster ?? {};
+  for (const module of addons)
+    if ((module.go ?? module.node) !== undefined)
       files.set(builtName(module), readFileSync(module.node ? imageOf(module) : binaryOf(module)));
   const script = withPaths(job.script, pathFromRoot, builtName);
-  return gzipSync(serialize({ job: { ...job, script }, files } satisfies PackedJob));
+  return gzipSync(serialize({ job: { ...job, script }, files, images: imagesOfJob(addons) } satisfies PackedJob));
 }
 
 /** Unpacks a job. Its files are written below `folder`, which is created only where there are any. */
-export function unpackJob(bytes: Uint8Array, folder: string): TrialJob {
-  const { job, files } = deserialize(gunzipSync(bytes)) as PackedJob;
+export function unpackJob(bytes: Uint8Array, folder: string): { job: TrialJob; images: JobImages } {
+  const { job, files, images } = deserialize(gunzipSync(bytes)) as PackedJob;
   for (const [path, content] of files) {
     const file = join(folder, path);
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, content);
   }
   if (files.size > 0) linkOwnPackage(folder);
-  return { ...job, script: withPaths(job.script, (path) => join(folder, path)) };
+  return { job: { ...job, script: withPaths(job.script, (path) => join(folder, path)) }, images };
 }
 
 /** Returns a story whose trials look for their files elsewhere. */
@@ -62,7 +65,7 @@ function withPaths(
   const { cluster } = script.story;
   const addons = cluster?.addons?.map((module) => ({
     ...module,
-    file: languageOf(module) === undefined ? move(module.file) : moveBuilt(module),
+    file: module.linux ? module.file : languageOf(module) === undefined ? move(module.file) : moveBuilt(module),
   }));
   const story = addons === undefined ? script.story : { ...script.story, cluster: { ...cluster, addons } };
   return { ...script, story, folder: move(script.folder), changes: new Map(changes), code: script.code.map(move) };

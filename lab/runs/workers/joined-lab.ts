@@ -12,6 +12,7 @@ import type { Trial } from '../trial/run-trial.ts';
 import type { TrialJob } from '../trial/worker.ts';
 import { lostTrial } from '../trial/worker-process.ts';
 import { unpackJob } from './job-files.ts';
+import { fetchImages } from './job-layers.ts';
 import { type ReportReply, subjectOf, type WorkerReport } from './lab-messages.ts';
 import { LabQueue, type QueuedSeed } from './lab-queue.ts';
 import { splitBytes } from './message-parts.ts';
@@ -26,6 +27,8 @@ const askMs = 250;
 const reportMs = 2_000;
 /** Timeout for a reply of the lab, in ms. */
 const replyMs = 2_000;
+/** The same for a part of a layer, which is large. */
+const layerPartMs = 30_000;
 /** ms between two attempts to deliver a result. */
 const retryMs = 500;
 /** A seed whose process has ended is played again, until it was handed out this often. */
@@ -140,7 +143,7 @@ export class JoinedLab {
       this.#context.onNotice(`lab ${this.#lab} rejected this worker: it ${reply.what}\n    fix: ${reply.fix}`);
     }
     if (reply.is === 'admitted' || reply.is === 'proof wanted') {
-      this.#job ??= unpackJob(await this.#queue.readJob(), this.#folder);
+      this.#job ??= await this.#fetchJob();
     }
     if (reply.is === 'admitted' && isFirst) this.#context.onNotice(`running ${this.#name(reply.host)}`);
     this.#reply = reply;
@@ -150,6 +153,21 @@ export class JoinedLab {
       player.end();
       if (!this.signal.aborted) this.#proof = proofOf(trial);
     }
+  }
+
+  async #fetchJob(): Promise<TrialJob> {
+    const { connection, onNotice } = this.#context;
+    const { job, images } = unpackJob(await this.#queue.readJob(), this.#folder);
+    await fetchImages(images, this.#folder, async (request) => {
+      this.signal.throwIfAborted();
+      if (request.offset === 0) onNotice(`fetching the layer ${request.layer}`);
+      const subject = subjectOf(this.#lab, 'worker');
+      return (await connection.request(subject, JSON.stringify(request), { timeout: layerPartMs })).data;
+    }).catch((error: unknown) => {
+      if (!this.signal.aborted) onNotice(`cannot fetch the images of lab ${this.#lab}: ${(error as Error).message}`);
+      throw error;
+    });
+    return job;
   }
 
   async #send(report: WorkerReport): Promise<ReportReply> {

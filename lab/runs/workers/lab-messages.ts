@@ -4,7 +4,8 @@
  *   troupe-lab-<lab>             the stream; it is deleted when the lab ends
  *   troupe-lab.<lab>.job.<n>     in the stream: the parts of the job, which all workers read
  *   troupe-lab.<lab>.seed.<n>    in the stream: a seed to play, until its result has arrived
- *   troupe-lab.<lab>.worker      requests of workers: each reports every few seconds, and learns whether it may play
+ *   troupe-lab.<lab>.worker      requests of workers: each reports every few seconds, and learns whether it may play;
+ *                                it also asks for the layers of images that it lacks
  *   troupe-lab.<lab>.trial       requests of workers with a result; the reply confirms it
  */
 
@@ -29,6 +30,13 @@ export interface WorkerReport {
   readonly proof?: TrialProof;
   /** Whether this is its last report. */
   readonly isLeaving?: boolean;
+}
+
+/** A worker's request for the contents of a layer, from a byte on. */
+export interface LayerRequest {
+  /** Its digest. */
+  readonly layer: string;
+  readonly offset: number;
 }
 
 /** The program below Troupe. Two equal ones compute the same. */

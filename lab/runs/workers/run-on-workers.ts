@@ -13,13 +13,15 @@ import { isInbox } from '../../../engine/nats/inboxes.ts';
 import { connectNats, type NatsClient, type NatsEvent, type NatsOptions } from '../../../engine/nats/nats-client.ts';
 import { currentFingerprint } from '../../../engine/process/code-version.ts';
 import { version } from '../../../engine/process/version.ts';
+import type { AddonModule } from '../../../runtimes/modules/addon-module.ts';
 import type { PoolOptions } from '../trial/pool.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import type { TrialJob } from '../trial/worker.ts';
 import { WorkerProcess } from '../trial/worker-process.ts';
 import { AbandonedLabs } from './abandoned-labs.ts';
 import { packJob } from './job-files.ts';
-import { streamOf, subjectOf, type WorkerReport } from './lab-messages.ts';
+import { answerLayerRequest } from './job-layers.ts';
+import { type LayerRequest, streamOf, subjectOf, type WorkerReport } from './lab-messages.ts';
 import { checkLabRights, LabQueue } from './lab-queue.ts';
 import { PartJoiner } from './message-parts.ts';
 import { ResultOrder } from './result-order.ts';
@@ -131,11 +133,15 @@ class LabOnWorkers {
         const { consumer } = this.#queue;
         return { is: 'admitted', host: hostname(), consumer, redeliverMs: this.#redeliverMs };
       },
-      // Modules can read what no one knows of.
-      isAlwaysProven: work.job.script.code.length > 0,
+      // Modules can read what no one knows of, and real programs depend on the machine.
+      isAlwaysProven: work.job.script.code.length > 0 || this.#modules.some(({ linux }) => linux !== undefined),
       play: (seed) => this.#player.play(work.job, seed),
       onNotice: options.onNotice,
     });
+  }
+
+  get #modules(): readonly AddonModule[] {
+    return this.#work.job.script.story.cluster?.addons ?? [];
   }
 
   async run(): Promise<void> {
@@ -194,10 +200,13 @@ class LabOnWorkers {
     if (!isInbox(message.reply)) return;
     // An empty message only asks whether this lab is there.
     if (message.data.length === 0) message.respond();
-    else {
-      const reply = this.#register.handleReport(message.json<WorkerReport>(), performance.now());
-      message.respond(JSON.stringify(reply));
-    }
+    else message.respond(this.#answer(message.json<WorkerReport | LayerRequest>()));
+  }
+
+  #answer(request: WorkerReport | LayerRequest): string | Uint8Array {
+    if ('layer' in request)
+      return answerLayerRequest(request, this.#modules, this.#client.nats.info?.max_payload ?? 1 << 20);
+    return JSON.stringify(this.#register.handleReport(request, performance.now()));
   }
 
   #handleTrial(message: Msg): void {

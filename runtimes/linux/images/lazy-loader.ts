@@ -1,0 +1,12 @@
+/** Takes the place of `loader.ts` for the other modules of a build. */
+
+import { createRequire } from 'node:module';
+import type * as loader from './loader.ts';
+
+/** A story is read without waiting, so this cannot be `import()`. */
+const load = (): typeof loader => createRequire(import.meta.url)('./loader.js');
+
+export const linuxProgram: typeof loader.linuxProgram = (...args) => load().linuxProgram(...args);
+export const findTracingProblem: typeof loader.findTracingProblem = () => load().findTracingProblem();
+export const findImage: typeof loader.findImage = (...args) => load().findImage(...args);
+export const readImage: typeof loader.readImage = (...args) => load().readImage(...args);

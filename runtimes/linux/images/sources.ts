@@ -1,0 +1,92 @@
+/** Reads an image from any source, and opens what has been read. */
+
+import { readFileSync, realpathSync, statSync } from 'node:fs';
+import type { ImageFiles } from '../../../kernel/files/image-files.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
+import { dockerSource, type ImageOrigin, machineSource } from '../../modules/addon-module.ts';
+import { isOciLayout, readArchive } from './archive.ts';
+import { readDockerImage } from './docker.ts';
+import { findLayer } from './layer-cache.ts';
+import { followPath, layeredFiles } from './layered-files.ts';
+import type { LinuxImage } from './linux-image.ts';
+import { machineDigest, machineFiles } from './machine.ts';
+import { readRootFolder } from './root-folder.ts';
+import { findStoredImage, type StoredImage } from './stored-image.ts';
+
+/** As Docker and containerd set it for an image that does not. */
+const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/** By digest. */
+const opened = new Map<string, LinuxImage>();
+
+/** Reads the image of a name from `docker` or from a path. @throws InputError */
+export function readImage(given: string, image: string): ImageOrigin {
+  const source = given === dockerSource ? given : realPathOf(given);
+  const stored = source === machineSource ? machineImage() : storedImageOf(source, given, image);
+  const { digest, layers, config } = stored;
+  const { files } = open(stored, source);
+  const defaults = {
+    entrypoint: config.Entrypoint ?? [],
+    cmd: config.Cmd ?? [],
+    user: config.User || '0',
+    files: { '/etc/passwd': textAt(files, '/etc/passwd'), '/etc/group': textAt(files, '/etc/group') },
+  };
+  return { source, image, digest, layers, defaults };
+}
+
+function realPathOf(path: string): string {
+  try {
+    return realpathSync(path);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    const what = code === 'ENOENT' ? 'there is no such file or folder' : `cannot be read (${code})`;
+    const fix = 'write docker, /, or the path of an archive or a root folder, relative to the story';
+    throw new InputError([{ file: path, what, fix }]);
+  }
+}
+
+function machineImage(): StoredImage {
+  return { digest: machineDigest(), layers: [], config: {} };
+}
+
+function storedImageOf(source: string, given: string, image: string): StoredImage {
+  if (source === dockerSource) return readDockerImage(image);
+  return statSync(given).isDirectory() && !isOciLayout(given) ? readRootFolder(given) : readArchive(given, image);
+}
+
+function textAt(files: ImageFiles, path: string): string {
+  const source = followPath(files, path)?.source;
+  return source === undefined ? '' : readFileSync(source, 'utf8');
+}
+
+/** Returns an image that was read before, if this machine has it with the same digest. */
+export function findImage({ source, digest }: ImageOrigin): LinuxImage | undefined {
+  if (opened.has(digest)) return opened.get(digest);
+  const stored = source === machineSource ? machineImage() : findStoredImage(digest);
+  return stored?.digest === digest ? open(stored, source) : undefined;
+}
+
+function open({ digest, layers, config }: StoredImage, source: string): LinuxImage {
+  const variables = (config.Env ?? []).map((line) => {
+    const [name = '', ...value] = line.split('=');
+    return [name, value.join('=')];
+  });
+  return opened.getOrInsertComputed(digest, () => ({
+    files: source === machineSource ? machineFiles() : filesOfLayers(layers, source),
+    env: { PATH: defaultPath, ...Object.fromEntries(variables) },
+    workingDir: config.WorkingDir || undefined,
+    stopSignal: config.StopSignal || undefined,
+  }));
+}
+
+function filesOfLayers(digests: readonly string[], file: string): ImageFiles {
+  try {
+    return layeredFiles(digests.map((digest) => findLayer(digest) ?? missing(digest)));
+  } catch (error) {
+    throw new InputError([{ file, what: `is not a valid image: ${(error as Error).message}`, fix: 'build it again' }]);
+  }
+}
+
+function missing(digest: string): never {
+  throw new Error(`the layer ${digest} is missing`);
+}

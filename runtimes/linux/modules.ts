@@ -1,0 +1,118 @@
+/** Real images as modules of a cluster: plain data with the digests by which the cache finds their layers. */
+
+import { existsSync, realpathSync } from 'node:fs';
+import { relative } from 'node:path';
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import type { Addon } from '../../actors/addons/addon.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import {
+  type AddonModule,
+  dockerSource,
+  type ImageOrigin,
+  isNamedSource,
+  linuxPrefix,
+  machineSource,
+} from '../modules/addon-module.ts';
+import { hashOfContent } from '../modules/program-cache.ts';
+import type { LinuxImage } from './images/linux-image.ts';
+import { findImage, findTracingProblem, linuxProgram, readImage } from './images/loader.ts';
+
+/** By hash and name. */
+const loaded = new Map<string, Addon>();
+
+/** @throws InputError */
+function checkMachine(image: string): void {
+  const problem = findTracingProblem();
+  if (problem !== undefined) throw new InputError([{ file: image, ...problem }]);
+}
+
+/** Returns the module of an image, which it unpacks, and may pull. Its only program is `names[0]`. @throws InputError */
+export function readLinuxModule(source: string, image: string): AddonModule {
+  checkMachine(image);
+  const linux = readImage(source, image);
+  const names = [`${linuxPrefix}${image}`];
+  const hash = hashOfContent(`${image} ${linux.digest}`);
+  return { file: linux.source, linux, sources: [], hash, components: [], names, programs: names };
+}
+
+/** Returns the add-on with the program of a module. It reads no source. @throws InputError if it may not or cannot run */
+export function linuxAddonOf(module: AddonModule): Addon {
+  const [name = ''] = module.names;
+  checkConsent([module]);
+  return loaded.getOrInsertComputed(`${module.hash} ${name}`, () => {
+    const image = openImage(module.linux as ImageOrigin);
+    return { name, programs: [linuxProgram(name, () => image)] };
+  });
+}
+
+function openImage(origin: ImageOrigin): LinuxImage {
+  checkMachine(origin.image);
+  const image = findImage(origin);
+  if (image !== undefined) return image;
+  const refuse = (what: string, fix: string) => new InputError([{ file: origin.image, what, fix }]);
+  if (origin.source !== machineSource) throw refuse("this image is not in Troupe's cache", 'start the run again');
+  const what = 'runs the programs of the machine that has read the story, and this one has other packages or accounts';
+  throw refuse(what, 'install the same packages on both, or name an archive in place of /');
+}
+
+/** Threads inherit under this key the module that the user has given for a recorded one. */
+const consentKeyOf = ({ hash }: AddonModule) => `troupe image ${hash}`;
+
+/** Lets this process run a recorded image, which is at the source of `given` now. */
+export function allowImage(recorded: AddonModule, { file }: AddonModule): void {
+  setEnvironmentData(consentKeyOf(recorded), file);
+}
+
+/**
+ * Refuses the images that only a trace names. Their commands come from the trace too, and tracing is no sandbox.
+ *
+ * @throws InputError
+ */
+export function checkConsent(modules: readonly AddonModule[]): void {
+  const refused = modules.filter((module) => module.isRecorded && !getEnvironmentData(consentKeyOf(module)));
+  const origins = refused.flatMap(({ linux }) => linux ?? []);
+  if (origins.length === 0) return;
+  const options = new Set(origins.map((origin) => `--addon ${optionOf(origin, existsSync(origin.source))}`));
+  const file = origins.map(({ image }) => image).join(', ');
+  const what = 'the trace starts real programs with commands of its own, and they do not run in a sandbox';
+  throw new InputError([{ file, what, fix: `if you trust the trace, add ${[...options].join(' ')}` }]);
+}
+
+/** Returns a recorded module with the source that the user has allowed. @throws InputError */
+export function withOwnSource(module: AddonModule): AddonModule {
+  linuxAddonOf(module);
+  const { isRecorded, ...rest } = module;
+  return isRecorded ? { ...rest, file: getEnvironmentData(consentKeyOf(module)) as string } : module;
+}
+
+/** Returns whether this machine has the very image of a module, whatever is at its source now. */
+export function hasImage({ linux }: AddonModule): boolean {
+  return linux !== undefined && findImage(linux) !== undefined;
+}
+
+/** Returns the value of `--addon` for an image. Unless its source `isHere`, people have to fill in the path. */
+export function optionOf({ source, image }: ImageOrigin, isHere: boolean): string {
+  if (!isHere && !isNamedSource(source)) return shellQuote(`${linuxPrefix}${image}=PATH`);
+  const near = `./${relative('.', source)}`;
+  return shellQuote(`${linuxPrefix}${isNamedSource(source) || near.startsWith('./..') ? source : near}`);
+}
+
+/**
+ * Reads what `--addon linux:SOURCE` means for the modules of a trace or a cluster: the images that came from there, or
+ * the one of `linux:IMAGE=SOURCE`. Returns each of these modules with the one that was read.
+ *
+ * @throws InputError
+ */
+export function readImagesOf(option: string, modules: readonly AddonModule[]): [AddonModule, AddonModule][] {
+  const text = option.slice(linuxPrefix.length);
+  const images = modules.flatMap((module) => (module.linux ? [{ module, ...module.linux }] : []));
+  const named = images.filter(({ image }) => text.startsWith(`${image}=`));
+  const source = named.length > 0 ? text.slice(text.indexOf('=') + 1) : text;
+  const path = source !== dockerSource && existsSync(source) ? realpathSync(source) : source;
+  const meant = named.length > 0 ? named : images.filter((one) => one.source === path);
+  if (meant.length > 0) return meant.map(({ module, image }) => [module, readLinuxModule(source, image)]);
+  const names = images.map(({ image }) => image).join(', ');
+  const fix = names === '' ? 'omit it' : `write ${linuxPrefix}IMAGE=SOURCE, where IMAGE is one of ${names}`;
+  throw new InputError([{ file: `--addon ${option}`, what: `no image has come from ${source}`, fix }]);
+}

@@ -79,6 +79,7 @@ export function resolveOptions(
     disks: options.disks,
     boots: options.boots ?? 0,
     transport: options.transport,
+    isLive: options.wall !== undefined,
     lastUsedNumber: options.numbersFrom ?? 0,
     eventsPerInstantMax: options.eventsPerInstantMax ?? 2_000_000,
     externalActorChart: fallbacks.externalActorChart,

@@ -133,7 +133,8 @@ function saveSet(set: Set<unknown>, held: unknown[]): SavedObject {
   };
 }
 
-function saveNumbers(numbers: Uint8Array): SavedObject {
-  const saved = numbers.slice();
-  return { restore: () => numbers.set(saved) };
+function saveNumbers({ buffer, byteOffset, byteLength }: ArrayBufferView): SavedObject {
+  const bytes = new Uint8Array(buffer, byteOffset, byteLength);
+  const saved = bytes.slice();
+  return { restore: () => bytes.set(saved) };
 }

@@ -3,6 +3,8 @@
 /** What one object held. */
 export interface SavedObject {
   restore(): void;
+  /** Frees what it has outside the heap. It is not restored afterwards. */
+  release?(): void;
 }
 
 /** An object whose state is not in plain fields. */

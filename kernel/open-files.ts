@@ -1,10 +1,10 @@
 /** All that a descriptor can stand for, and the events that each is ready for. */
 
-import { type SignalFile, signalReadiness } from './signal-queues.ts';
 import { type Epoll, type Interest, pollEvents } from './calls/readiness.ts';
 import { counterReadiness, type EventCounter } from './event-counters.ts';
 import type { DiskFile } from './files/file-state.ts';
 import { type PipeEnd, pipeReadiness } from './pipes.ts';
+import { type SignalFile, signalReadiness } from './signal-queues.ts';
 import type { AnySocket } from './sockets/sockets.ts';
 import { tcpReadiness } from './sockets/tcp.ts';
 import { udpReadiness } from './sockets/udp.ts';

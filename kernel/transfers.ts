@@ -1,6 +1,5 @@
 /** Reads and writes of any open file, and what a thread does when its file is not ready for them. */
 
-import { readSignals } from './signal-queues.ts';
 import type { SocketAddress } from '../protocol/messages/network.ts';
 import { type CallFailure, fail, wouldBlock } from './calls/errors.ts';
 import type { CallOutcome, ReadinessWait, Wait, Waitable } from './calls/waits.ts';
@@ -9,6 +8,7 @@ import { openFlags } from './files/open-flags.ts';
 import type { Kernel } from './kernel.ts';
 import { isSocket, type OpenFile } from './open-files.ts';
 import { readPipe, writePipe } from './pipes.ts';
+import { readSignals } from './signal-queues.ts';
 import type { Received, UnixSocket } from './sockets/sockets.ts';
 import { readTcp, writeTcp } from './sockets/tcp.ts';
 import { readUdp, writeUdp } from './sockets/udp.ts';

@@ -216,6 +216,8 @@ export interface Self<Memory = unknown, in Note = never, Context = unknown> {
 
 /** What an actor has outside the run. It may be released more than once. */
 export interface Resource {
+  /** Called at once if the run follows the wall clock, so that people wait while a step takes long. */
+  noteLive?(): void;
   release(): void;
 }
 

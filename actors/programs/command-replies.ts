@@ -10,7 +10,12 @@ export function timeoutMsOf({ body }: ContainerExec): number {
   return body.timeoutSeconds > 0 ? body.timeoutSeconds * 1000 : 600_000;
 }
 
-export function replyCommandResult({ actor }: Replier, question: ContainerExec, exitCode: number, output: string): void {
+export function replyCommandResult(
+  { actor }: Replier,
+  question: ContainerExec,
+  exitCode: number,
+  output: string,
+): void {
   actor.reply<ContainerExeced>(question, 'container.execed', { exitCode, output });
 }
 

@@ -31,7 +31,7 @@ export function findStartError(container: Container): string | undefined {
 export function taskError(reason: string): string {
   return (
     'failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: ' +
-      `unable to start container process: ${reason}: unknown`
+    `unable to start container process: ${reason}: unknown`
   );
 }
 

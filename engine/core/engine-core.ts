@@ -29,6 +29,8 @@ export type StoredDisk = DurableDisk | ReadonlyMap<FileName, readonly unknown[]>
 
 /** The settings of an engine: its options with all defaults filled in. */
 export interface EngineSettings {
+  /** Whether it follows the wall clock. */
+  readonly isLive: boolean;
   seed: number | string;
   definitions: readonly ActorDefinition[];
   charts: ChartFactory;

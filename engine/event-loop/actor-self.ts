@@ -90,6 +90,7 @@ class ActorSelf extends ActorInstance implements Self<unknown, unknown> {
 
   own(resource: Resource): void {
     this.resources = [...(this.resources ?? []), resource];
+    if (this.core.settings.isLive) resource.noteLive?.();
   }
 
   now(): number {

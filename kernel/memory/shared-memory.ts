@@ -45,7 +45,8 @@ export function showFile(pages: SharedPages, shared: SharedMemory, content: Page
   if (content.size !== shown.size) pages.resize(piece, content.size);
   for (const page of changedPages(shown, content)) {
     const at = page * pageBytes;
-    if (at < content.size) pages.write(piece, at, pageAt(content, page).padEnd(Math.min(pageBytes, content.size - at), '\0'));
+    if (at < content.size)
+      pages.write(piece, at, pageAt(content, page).padEnd(Math.min(pageBytes, content.size - at), '\0'));
   }
   shared.shown = content;
 }

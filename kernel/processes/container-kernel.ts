@@ -3,11 +3,11 @@
 import { decodeBytes } from '../../protocol/byte-text.ts';
 import { pageBytes } from '../../protocol/files/pages.ts';
 import { fail } from '../calls/errors.ts';
+import type { KnownInode } from '../files/file-state.ts';
 import type { Host } from '../host.ts';
 import type { KernelState } from '../kernel-state.ts';
 import type { Abi } from '../linux/abi.ts';
 import type { Memory } from '../linux/memory.ts';
-import type { KnownInode } from '../files/file-state.ts';
 import { showFile } from '../memory/shared-memory.ts';
 import type { OpenFile } from '../open-files.ts';
 import { endProcess } from './life-cycle.ts';
@@ -86,6 +86,8 @@ export class ContainerKernel extends ProcessKernel {
 const scratch = Buffer.alloc(2 ** 20);
 const textBytesMax = 2 ** 18;
 
+const absent = () => fail('Function not implemented');
+
 /** The memory of the present thread. Its mappings have calls of their own. */
 class ThreadMemory implements Memory {
   readonly #kernel: ProcessKernel;
@@ -94,10 +96,16 @@ class ThreadMemory implements Memory {
     this.#kernel = kernel;
   }
 
+  map = absent;
+  remap = absent;
+  unmap = absent;
+  mappingAt = absent;
+
   read(at: number, size: number): Buffer {
     const { processor, thread } = this.#kernel;
     const bytes = Buffer.allocUnsafe(size < 0 || size >= 2 ** 31 ? fail('Bad address') : size);
-    for (let done = 0; done < size;) done += processor.peek(thread, at + done, size - done).copy(bytes, done) || fail('Bad address');
+    for (let done = 0; done < size;)
+      done += processor.peek(thread, at + done, size - done).copy(bytes, done) || fail('Bad address');
     return bytes;
   }
 
@@ -117,7 +125,8 @@ class ThreadMemory implements Memory {
     if (size < 0) fail('Invalid argument');
     const into = size <= scratch.length ? scratch.subarray(0, size) : Buffer.alloc(Math.min(size, 2 ** 31 - pageBytes));
     const count = produce(into);
-    const isWritten = count === 0 || processor.write(thread, at, count === into.length ? into : into.subarray(0, count));
+    const isWritten =
+      count === 0 || processor.write(thread, at, count === into.length ? into : into.subarray(0, count));
     into.fill(0, 0, count);
     return isWritten ? count : fail('Bad address');
   }

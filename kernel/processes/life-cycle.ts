@@ -34,7 +34,8 @@ export function forkProcess(k: ProcessKernel, sharesMemory: boolean): Thread {
   const { directory, umask, group, session, limits, niceness, executable, argv, env, actions, space } = parent;
   Object.assign(child, { parent, directory, umask, group, session, limits, niceness, executable, argv, env, actions });
   parent.children.add(child);
-  for (const [fd, { file, closesOnExec }] of parent.descriptors.open) addDescriptor(child.descriptors, file, closesOnExec, fd);
+  for (const [fd, { file, closesOnExec }] of parent.descriptors.open)
+    addDescriptor(child.descriptors, file, closesOnExec, fd);
   child.descriptors.limit = parent.descriptors.limit;
   child.space = sharesMemory ? space : copyAddressSpace(space, child.space.id);
   if (sharesMemory) space.references++;
@@ -134,7 +135,8 @@ function handOverChildren(k: ProcessKernel, process: Process): void {
 function tellParent(k: ProcessKernel, process: Process): void {
   const { parent, status = 0 } = process;
   const action = parent && actionOf(parent, signals.child);
-  if (action === undefined || action.handler === ignoringHandler || action.flags & actionFlags.noChildWait) reap(k, process);
+  if (action === undefined || action.handler === ignoringHandler || action.flags & actionFlags.noChildWait)
+    reap(k, process);
   if (parent === undefined) return;
   wakeAll(k.state.waits, parent.news);
   sendSignal(k, parent, { ...childSignal(process, status), signal: process.exitSignal });

@@ -86,7 +86,8 @@ function findProgram(
   check(inode.status.type === 'file' ? k.tree.system.accessError(whole, 'x') : 'Permission denied');
   const elf = parseElf((at, size) => readFile(k, inode, at, size));
   if (elf !== undefined) {
-    if (elf.machine !== k.processor.elfMachine) refuse(k.host, `${path}, a program for another processor,`, 'Exec format error');
+    if (elf.machine !== k.processor.elfMachine)
+      refuse(k.host, `${path}, a program for another processor,`, 'Exec format error');
     if (endOf(elf) > layout.end - layout.program) fail('Exec format error');
     return { program: { ...elf, inode }, argv };
   }
@@ -135,9 +136,11 @@ function mapBinary(k: ProcessKernel, binary: Binary, base: number): number {
     const storedEnd = base + address + storedBytes;
     const zerosAt = storedBytes > 0 ? pageEnd(storedEnd) : start;
     const end = pageEnd(base + address + bytes);
-    if (storedBytes > 0) addMapping(k, { start, end: zerosAt, protection, name: inode.path, offset: pageStart(offset) }, inode);
+    if (storedBytes > 0)
+      addMapping(k, { start, end: zerosAt, protection, name: inode.path, offset: pageStart(offset) }, inode);
     if (end > zerosAt) addMapping(k, { start: zerosAt, end, protection, name: '', offset: 0 });
-    if (storedBytes > 0 && bytes > storedBytes) k.processor.write(k.thread, storedEnd, new Uint8Array(zerosAt - storedEnd));
+    if (storedBytes > 0 && bytes > storedBytes)
+      k.processor.write(k.thread, storedEnd, new Uint8Array(zerosAt - storedEnd));
   }
   return base + endOf(binary);
 }

@@ -1,5 +1,6 @@
 /** Changes the memory of the present process: in the kernel's table, and on the processor. */
 
+import { pageBytes } from '../../protocol/files/pages.ts';
 import { CallFailure } from '../calls/errors.ts';
 import type { KnownInode } from '../files/file-state.ts';
 import { isInMemory } from '../files/mounts.ts';
@@ -12,7 +13,6 @@ import {
   replaceMappings,
 } from '../memory/address-space.ts';
 import { collectWrites, makeSharedMemory, type SharedMemory, showFile } from '../memory/shared-memory.ts';
-import { pageBytes } from '../../protocol/files/pages.ts';
 import type { ProcessKernel } from './process-kernel.ts';
 import type { Backing } from './processor.ts';
 
@@ -33,7 +33,10 @@ export function addMapping(k: ProcessKernel, mapping: Mapping, copied?: KnownIno
     k.processor.shared.free(copy.piece);
   }
   k.table.unmeasuredWork += protection & protections.write ? (mapping.end - mapping.start) / pageBytes : 0;
-  releaseAll(k, replaceMappings(k.process.space, mapping, () => [mapping]));
+  releaseAll(
+    k,
+    replaceMappings(k.process.space, mapping, () => [mapping]),
+  );
 }
 
 export function removeMappings(k: ProcessKernel, range: AddressRange): void {
@@ -44,7 +47,11 @@ export function removeMappings(k: ProcessKernel, range: AddressRange): void {
 
 /** Gives up a reference to the memory of a process, whose threads have ended. */
 export function releaseSpace(k: ProcessKernel, space: AddressSpace): void {
-  if (--space.references === 0) releaseAll(k, replaceMappings(space, layout, () => []));
+  if (--space.references === 0)
+    releaseAll(
+      k,
+      replaceMappings(space, layout, () => []),
+    );
 }
 
 /** Returns the memory that all shared mappings of a file have. @throws CallFailure */

@@ -95,7 +95,8 @@ function entryAt(k: ProcessKernel, store: FileStore, path: string): Entry | unde
   const { processes, threads } = k.table;
   const [, top, id = '', ...names] = path.split('/');
   if (top === 'dev') return path in deviceLinks ? { type: 'link', target: deviceLinks[path] as string } : undefined;
-  if (id.endsWith('self')) return { type: 'link', target: `${k.process.pid}${id === 'self' ? '' : `/task/${k.thread}`}` };
+  if (id.endsWith('self'))
+    return { type: 'link', target: `${k.process.pid}${id === 'self' ? '' : `/task/${k.thread}`}` };
   const process = processes.get(Number(id)) ?? threads.get(Number(id))?.process;
   if (process === undefined) return undefined;
   const isOfTask = names[0] === 'task' && names.length > 1;
@@ -158,7 +159,8 @@ function describeStatus(subject: Subject): string {
   const { uids, gids, groups } = credentials;
   const hex = (mask: number | bigint) => mask.toString(16).padStart(16, '0');
   const maskOf = (signals: Iterable<number>) => hex([...signals].reduce((mask, signal) => mask | bitOf(signal), 0n));
-  const handledBy = (isMeant: (handler: number) => boolean) => maskOf(actions.keys().filter((one) => isMeant(actions.get(one)?.handler ?? 0)));
+  const handledBy = (isMeant: (handler: number) => boolean) =>
+    maskOf(actions.keys().filter((one) => isMeant(actions.get(one)?.handler ?? 0)));
   const kilobytes = (bytes: number) => `${`${bytes / 1024}`.padStart(8)} kB`;
   return Object.entries({
     Name: nameOf(subject),
@@ -194,7 +196,9 @@ function describeStatus(subject: Subject): string {
 
 function describeLimits({ process }: Subject): string {
   const row = (...cells: unknown[]) => `${cells.map((cell, i) => `${cell}`.padEnd(i === 0 ? 25 : 20)).join(' ')}\n`;
-  const rows = process.limits.map((limit, i) => row(`Max ${limitNames[i]}`, ...limit.map((value) => (Number.isFinite(value) ? value : 'unlimited'))));
+  const rows = process.limits.map((limit, i) =>
+    row(`Max ${limitNames[i]}`, ...limit.map((value) => (Number.isFinite(value) ? value : 'unlimited'))),
+  );
   return row('Limit', 'Soft Limit', 'Hard Limit', 'Units') + rows.join('');
 }
 

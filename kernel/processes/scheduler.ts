@@ -7,12 +7,12 @@ import { familyCalls } from './calls/family-calls.ts';
 import { futexCalls } from './calls/futex-calls.ts';
 import { ipcCalls } from './calls/ipc-calls.ts';
 import { memoryCalls } from './calls/memory-calls.ts';
+import { reopeningCalls } from './calls/reopening-calls.ts';
 import { settingCalls } from './calls/setting-calls.ts';
 import { signalCalls } from './calls/signal-calls.ts';
 import { timeCalls } from './calls/time-calls.ts';
 import { userCalls } from './calls/user-calls.ts';
 import { endProcess } from './life-cycle.ts';
-import { reopeningCalls } from './calls/reopening-calls.ts';
 import type { ProcessKernel } from './process-kernel.ts';
 import { type Process, readingNsMin, type Thread } from './process-table.ts';
 import type { PendingCall } from './processor.ts';
@@ -123,7 +123,8 @@ function runThread(k: ProcessKernel, supervisor: Supervisor, thread: Thread, unt
     const { call } = thread;
     const name = call === undefined ? '' : (k.abi.nameOf(call.number) ?? '');
     // A loop on the clock lets time pass ever faster.
-    thread.readingNs = name === '' || name === 'clock_gettime' ? Math.min(2 * thread.readingNs, readingNsMax) : readingNsMin;
+    thread.readingNs =
+      name === '' || name === 'clock_gettime' ? Math.min(2 * thread.readingNs, readingNsMax) : readingNsMin;
     const hasReturned = call === undefined || makeCall(k, thread, call, name);
     const mayGoOn = supervisor.onCall();
     if (!hasReturned) return mayGoOn;

@@ -189,7 +189,8 @@ function reportChange(k: ProcessKernel, process: Process, status: number): void 
   process.change = status;
   if (parent === undefined) return;
   wakeAll(k.state.waits, parent.news);
-  if (!(actionOf(parent, signals.child).flags & actionFlags.noChildStop)) sendSignal(k, parent, childSignal(process, status));
+  if (!(actionOf(parent, signals.child).flags & actionFlags.noChildStop))
+    sendSignal(k, parent, childSignal(process, status));
 }
 
 /** Returns the SIGCHLD that tells of a status. */

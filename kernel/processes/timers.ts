@@ -56,7 +56,10 @@ function fire(k: ProcessKernel, timer: IntervalTimer): void {
     return;
   }
   const { to, info } = tells;
-  if (info.code !== origins.timer) return sendSignal(k, to, info);
+  if (info.code !== origins.timer) {
+    sendSignal(k, to, info);
+    return;
+  }
   // A timer has only one signal in the queue, which counts the expirations that it stands for.
   const [id] = info.from;
   const place = to.pending.findIndex(({ code, from }) => code === origins.timer && from[0] === id);

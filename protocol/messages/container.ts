@@ -244,7 +244,10 @@ export type ContainerHang = Message<'container.hang', undefined>;
 /** Ends the fault `container.hang`. */
 export type ContainerResume = Message<'container.resume', undefined>;
 /** A fault: the program exits. With the `reason` `OOMKilled` it looks as if the kernel had killed it. */
-export type ProcessExit = Message<'process.exit', { exitCode: number; reason?: 'Error' | 'OOMKilled' | 'StartError'; message?: string }>;
+export type ProcessExit = Message<
+  'process.exit',
+  { exitCode: number; reason?: 'Error' | 'OOMKilled' | 'StartError'; message?: string }
+>;
 /** A fault: memory grows faster by this rate; 0 ends all such faults. */
 export type MemoryLeak = Message<'memory.leak', { bytesPerSecond: number }>;
 /** A fault: the programs' wall clock is this far ahead of the node's from now on; 0 ends the fault. */

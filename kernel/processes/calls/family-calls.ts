@@ -69,18 +69,22 @@ export const familyCalls: ProcessCalls = {
 
   wait4(k, given, statusAt, options, usageAt) {
     const pid = given | 0;
-    if (options & ~(ownerOptions | waitOptions.noHang | waitOptions.stopped | waitOptions.continued)) fail('Invalid argument');
-    const isMeant = (child: Process) => (pid > 0 ? child.pid === pid : pid === -1 || child.group === (-pid || k.process.group));
+    if (options & ~(ownerOptions | waitOptions.noHang | waitOptions.stopped | waitOptions.continued))
+      fail('Invalid argument');
+    const isMeant = (child: Process) =>
+      pid > 0 ? child.pid === pid : pid === -1 || child.group === (-pid || k.process.group);
     return awaitChild(k, isMeant, options | waitOptions.exited, usageAt, (child, status) => {
       if (statusAt !== 0) k.setInts(statusAt, [status]);
       return child.pid;
     });
   },
   waitid(k, type, id, infoAt, options, usageAt) {
-    if (type > 3 || !(options & (waitOptions.exited | waitOptions.stopped | waitOptions.continued))) fail('Invalid argument');
+    if (type > 3 || !(options & (waitOptions.exited | waitOptions.stopped | waitOptions.continued)))
+      fail('Invalid argument');
     const pid = type === 3 ? processOfFile(k, id).pid : id;
     // P_ALL and P_PGID
-    const isMeant = (child: Process) => type === 0 || (type === 2 ? child.group === (id || k.process.group) : child.pid === pid);
+    const isMeant = (child: Process) =>
+      type === 0 || (type === 2 ? child.group === (id || k.process.group) : child.pid === pid);
     if (infoAt !== 0) k.setBytes(infoAt, new Uint8Array(signalInfoBytes));
     return awaitChild(k, isMeant, options, usageAt, (child, status) => {
       if (infoAt !== 0) k.setBytes(infoAt, formatSignalInfo(childSignal(child, status)));
@@ -88,7 +92,9 @@ export const familyCalls: ProcessCalls = {
     });
   },
   pidfd_open: (k, pid, flags) =>
-    (pid | 0) <= 0 || flags & ~openFlags.nonBlocking ? fail('Invalid argument') : openProcess(k, k.processAt(pid), flags),
+    (pid | 0) <= 0 || flags & ~openFlags.nonBlocking
+      ? fail('Invalid argument')
+      : openProcess(k, k.processAt(pid), flags),
 
   getpid: (k) => k.process.pid,
   gettid: (k) => k.thread,
@@ -123,7 +129,8 @@ function clone(k: ProcessKernel, flags: number, stack = 0, parentAt = 0, childAt
   if (flags & ~knownClones || (flags & sharedByThreads) !== (has('thread') ? sharedByThreads : 0))
     refuse(k.host, `clone with the flags 0x${flags.toString(16)}`, 'Invalid argument');
   if (table.threads.size >= threadsMax) refuse(k.host, `more than ${threadsMax} threads`, wouldBlock.error);
-  if (!has('thread') && table.processes.size >= processesMax) refuse(k.host, `more than ${processesMax} processes`, wouldBlock.error);
+  if (!has('thread') && table.processes.size >= processesMax)
+    refuse(k.host, `more than ${processesMax} processes`, wouldBlock.error);
   const child = has('thread') ? cloneThread(k) : forkProcess(k, has('memory'));
   const { id, process } = child;
   if (stack !== 0) processor.setRegister(id, 'stack', stack);

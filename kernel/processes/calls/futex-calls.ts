@@ -8,7 +8,15 @@ import { anyBits, futexKey, joinQueue, leaveQueue, wakeFutex } from '../futexes.
 import { type ProcessCalls, type ProcessKernel, waitFor } from '../process-kernel.ts';
 import { awaitTime, clocks } from './time-calls.ts';
 
-const operations = { wait: 0, wake: 1, requeue: 3, checkedRequeue: 4, wakeAndChange: 5, waitUntil: 9, wakeSome: 10 } as const;
+const operations = {
+  wait: 0,
+  wake: 1,
+  requeue: 3,
+  checkedRequeue: 4,
+  wakeAndChange: 5,
+  waitUntil: 9,
+  wakeSome: 10,
+} as const;
 const operationBits = 0x7f;
 const usesWallClock = 0x100;
 const timedOut = new CallFailure('Connection timed out');
@@ -26,14 +34,22 @@ export const futexCalls: ProcessCalls = {
       }
       case operations.wake:
       case operations.wakeSome:
-        return wakeFutex(k, futexKey(k, at), Math.max(1, value | 0), operation === operations.wake ? anyBits : otherValue | 0);
+        return wakeFutex(
+          k,
+          futexKey(k, at),
+          Math.max(1, value | 0),
+          operation === operations.wake ? anyBits : otherValue | 0,
+        );
       case operations.checkedRequeue:
       case operations.requeue:
         if (operation === operations.checkedRequeue && k.int(at) !== (otherValue | 0)) return wouldBlock;
         return wakeFutex(k, futexKey(k, at), value >>> 0) + requeue(k, at, otherAt, timeAt >>> 0);
       case operations.wakeAndChange: {
         const wakesOthers = changeWord(k, otherAt, otherValue);
-        return wakeFutex(k, futexKey(k, at), value >>> 0) + (wakesOthers ? wakeFutex(k, futexKey(k, otherAt), timeAt >>> 0) : 0);
+        return (
+          wakeFutex(k, futexKey(k, at), value >>> 0) +
+          (wakesOthers ? wakeFutex(k, futexKey(k, otherAt), timeAt >>> 0) : 0)
+        );
       }
       default:
         return refuse(k.host, `the futex operation ${operation}`);
@@ -49,7 +65,13 @@ export const futexCalls: ProcessCalls = {
 };
 
 /** `untilTimeout` returns the wait, or undefined if its time is over. */
-function wait(k: ProcessKernel, at: number, value: number, bits: number, untilTimeout: () => CallOutcome | undefined): CallOutcome {
+function wait(
+  k: ProcessKernel,
+  at: number,
+  value: number,
+  bits: number,
+  untilTimeout: () => CallOutcome | undefined,
+): CallOutcome {
   const { current: thread, table } = k;
   if (bits === 0) fail('Invalid argument');
   if (thread.futex === undefined && k.int(at) !== (value | 0)) return wouldBlock;

@@ -14,8 +14,24 @@ import { placeMapping } from './memory-calls.ts';
 
 type Kind = 'memory' | 'semaphores';
 
-const ipcFlags = { create: 0o1000, exclusive: 0o2000, noWait: 0o4000, huge: 0o4000, readOnly: 0o10000, undo: 0x1000 } as const;
-const commands = { remove: 0, set: 1, describe: 2, lastPid: 11, value: 12, values: 13, setValue: 16, setValues: 17 } as const;
+const ipcFlags = {
+  create: 0o1000,
+  exclusive: 0o2000,
+  noWait: 0o4000,
+  huge: 0o4000,
+  readOnly: 0o10000,
+  undo: 0x1000,
+} as const;
+const commands = {
+  remove: 0,
+  set: 1,
+  describe: 2,
+  lastPid: 11,
+  value: 12,
+  values: 13,
+  setValue: 16,
+  setValues: 17,
+} as const;
 /** SHM_LOCK and SHM_UNLOCK */
 const lockCommands = [11, 12];
 const semaphoresMax = 32_000;
@@ -23,7 +39,8 @@ const valueMax = 32_767;
 const exactly = 0x10_0000;
 
 export const ipcCalls: ProcessCalls = {
-  shmget: (k, key, size, flags) => (flags & ipcFlags.huge ? fail('Cannot allocate memory') : open(k, 'memory', key | 0, size, flags)),
+  shmget: (k, key, size, flags) =>
+    flags & ipcFlags.huge ? fail('Cannot allocate memory') : open(k, 'memory', key | 0, size, flags),
   shmat(k, id, wish, flags) {
     const isWritten = !(flags & ipcFlags.readOnly);
     const { memory, size, key } = find(k, 'memory', id, isWritten);
@@ -43,11 +60,13 @@ export const ipcCalls: ProcessCalls = {
     const command = given & 0xff;
     const segment = find(k, 'memory', id, false);
     const attached = (segment.memory as SharedMemory).references - Number(!segment.isRemoved);
-    if (command === commands.describe) describe(k, segment, at, [segment.size, 0, 0, 0, segment.creator, attached, 0, 0]);
+    if (command === commands.describe)
+      describe(k, segment, at, [segment.size, 0, 0, 0, segment.creator, attached, 0, 0]);
     else if (!lockCommands.includes(command)) control(k, segment, command, at);
   },
 
-  semget: (k, key, count, flags) => (count > semaphoresMax ? fail('Invalid argument') : open(k, 'semaphores', key | 0, count, flags)),
+  semget: (k, key, count, flags) =>
+    count > semaphoresMax ? fail('Invalid argument') : open(k, 'semaphores', key | 0, count, flags),
   semop: (k, id, at, count) => operate(k, id, at, count, 0),
   semtimedop: operate,
   semctl(k, id, number, given, at) {
@@ -65,7 +84,8 @@ export const ipcCalls: ProcessCalls = {
     if (command === commands.setValue) change(meant(), at | 0);
     else if (command === commands.setValues)
       for (const [i, semaphore] of semaphores.entries()) change(semaphore, k.memory.read(at + 2 * i, 2).readUInt16LE());
-    else if (command === commands.values) k.setBytes(at, new Uint8Array(Uint16Array.from(semaphores, ({ value }) => value).buffer));
+    else if (command === commands.values)
+      k.setBytes(at, new Uint8Array(Uint16Array.from(semaphores, ({ value }) => value).buffer));
     else if (command === commands.describe) describe(k, set, at, [0, 0, 0, 0, semaphores.length, 0, 0]);
     else control(k, set, command, at);
     return 0;
@@ -99,13 +119,19 @@ function find(k: ProcessKernel, kind: Kind, id: number, isWritten: boolean): Ipc
   const { table, user } = k;
   const found = table.ipc.get(id | 0);
   if (found?.isRemoved && !found.memory?.references) table.ipc.delete(found.id);
-  if (found === undefined || !table.ipc.has(found.id) || kindOf(found) !== kind) fail(k.resumed ? 'Identifier removed' : 'Invalid argument');
+  if (found === undefined || !table.ipc.has(found.id) || kindOf(found) !== kind)
+    fail(k.resumed ? 'Identifier removed' : 'Invalid argument');
   const bits = found.mode >> (found.uid === user.uid ? 6 : user.groups.includes(found.gid) ? 3 : 0);
   return bits & (isWritten ? 2 : 4) || user.uid === 0 ? found : fail('Permission denied');
 }
 
 /** Writes `struct ipc64_perm`, and the numbers after it. */
-function describe(k: ProcessKernel, { key, uid, gid, mode }: IpcObject, into: number, numbers: readonly number[]): void {
+function describe(
+  k: ProcessKernel,
+  { key, uid, gid, mode }: IpcObject,
+  into: number,
+  numbers: readonly number[],
+): void {
   k.setInts(into, [key, uid, gid, uid, gid, mode, 0, 0, 0, 0, 0, 0]);
   k.setNumbers(into + 48, numbers);
 }
@@ -113,7 +139,8 @@ function describe(k: ProcessKernel, { key, uid, gid, mode }: IpcObject, into: nu
 function control(k: ProcessKernel, object: IpcObject, command: number, at: number): void {
   if (command > commands.set) refuse(k.host, `the command ${command} for System V IPC`, 'Invalid argument');
   if (object.uid !== k.user.uid && k.user.uid !== 0) fail('Operation not permitted');
-  if (command === commands.set) Object.assign(object, { uid: k.int(at + 4), gid: k.int(at + 8), mode: k.int(at + 20) & 0o777 });
+  if (command === commands.set)
+    Object.assign(object, { uid: k.int(at + 4), gid: k.int(at + 8), mode: k.int(at + 20) & 0o777 });
   else if (!object.isRemoved) {
     object.isRemoved = true;
     object.key = 0;

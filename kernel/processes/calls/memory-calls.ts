@@ -25,7 +25,15 @@ import { addMapping, removeMappings, saveMappedFile, sharedMemoryOf } from '../m
 import type { ProcessCalls, ProcessKernel } from '../process-kernel.ts';
 import { resources } from '../process-table.ts';
 
-const mapFlags = { shared: 1, kinds: 3, fixed: 0x10, anonymous: 0x20, low: 0x40, huge: 0x4_0000, exactly: 0x10_0000 } as const;
+const mapFlags = {
+  shared: 1,
+  kinds: 3,
+  fixed: 0x10,
+  anonymous: 0x20,
+  low: 0x40,
+  huge: 0x4_0000,
+  exactly: 0x10_0000,
+} as const;
 const remapFlags = { mayMove: 1, fixed: 2 } as const;
 const allProtections = 7;
 const noMemory = 'Cannot allocate memory';
@@ -33,7 +41,12 @@ const noMemory = 'Cannot allocate memory';
 const discarding = [4, 8];
 const removes = 9;
 /** MADV_DONTFORK, MADV_DOFORK, MADV_WIPEONFORK and MADV_KEEPONFORK */
-const forkAdvice: Readonly<Record<number, Mapping['inChild']>> = { 10: 'nothing', 11: undefined, 18: 'zeros', 19: undefined };
+const forkAdvice: Readonly<Record<number, Mapping['inChild']>> = {
+  10: 'nothing',
+  11: undefined,
+  18: 'zeros',
+  19: undefined,
+};
 /** The last advice that Linux 6.1 knows. The others change nothing that a program can see. */
 const lastAdvice = 25;
 
@@ -41,8 +54,10 @@ export const memoryCalls: ProcessCalls = {
   brk(k, end) {
     const { space } = k.process;
     const grown = { start: pageEnd(space.heapEnd), end: pageEnd(end) };
-    if (end < space.heapStart || (grown.end > grown.start && !(isFree(space, grown) && fitsLimit(k, grown)))) return space.heapEnd;
-    if (grown.end > grown.start) addMapping(k, { ...grown, protection: protections.read | protections.write, name: '[heap]', offset: 0 });
+    if (end < space.heapStart || (grown.end > grown.start && !(isFree(space, grown) && fitsLimit(k, grown))))
+      return space.heapEnd;
+    if (grown.end > grown.start)
+      addMapping(k, { ...grown, protection: protections.read | protections.write, name: '[heap]', offset: 0 });
     else if (grown.end < grown.start) removeMappings(k, { start: grown.end, end: grown.start });
     space.heapEnd = end;
     return end;
@@ -86,11 +101,15 @@ export const memoryCalls: ProcessCalls = {
     if (advice >>> 0 > lastAdvice) fail('Invalid argument');
     const range = mappedRange(k, start, length);
     if (discarding.includes(advice)) k.processor.discard(k.thread, range);
-    else if (advice in forkAdvice) replaceMappings(space, range, (parts) => parts.map((one) => ({ ...one, inChild: forkAdvice[advice] })));
+    else if (advice in forkAdvice)
+      replaceMappings(space, range, (parts) => parts.map((one) => ({ ...one, inChild: forkAdvice[advice] })));
     else if (advice === removes)
       for (const { shared, offset, start, end } of replaceMappings(space, range, (parts) => parts)) {
         if (shared?.inode) refuse(k.host, 'MADV_REMOVE for a file', 'Operation not supported');
-        k.processor.shared.erase(shared?.piece ?? fail('Invalid argument'), { start: offset, end: offset + end - start });
+        k.processor.shared.erase(shared?.piece ?? fail('Invalid argument'), {
+          start: offset,
+          end: offset + end - start,
+        });
       }
   },
   msync(k, start, length, flags) {
@@ -101,7 +120,10 @@ export const memoryCalls: ProcessCalls = {
       if (inode === undefined || !(flags & 4)) continue;
       saveMappedFile(k, k.tree.refresh(inode));
       const shift = mapping.offset - mapping.start;
-      const synced = { start: shift + Math.max(start, mapping.start), end: shift + Math.min(start + length, mapping.end) };
+      const synced = {
+        start: shift + Math.max(start, mapping.start),
+        end: shift + Math.min(start + length, mapping.end),
+      };
       const sync = k.disk.sync(inode, synced);
       if (isWait(sync)) outcome = sync;
     }
@@ -129,7 +151,9 @@ export const memoryCalls: ProcessCalls = {
 
 function rangeAt(start: number, length: number): AddressRange {
   const end = start + pageEnd(length);
-  return start % pageBytes !== 0 || start < 0 || length < 0 || end > layout.end ? fail('Invalid argument') : { start, end };
+  return start % pageBytes !== 0 || start < 0 || length < 0 || end > layout.end
+    ? fail('Invalid argument')
+    : { start, end };
 }
 
 function mappedRange({ process }: ProcessKernel, start: number, length: number): AddressRange {
@@ -170,17 +194,23 @@ function remap(k: ProcessKernel, start: number, length: number, newLength: numbe
   const size = pageEnd(newLength);
   const isFixed = (flags & remapFlags.fixed) !== 0;
   if (flags > 3 || length === 0) refuse(k.host, 'mremap that keeps the old mapping', 'Invalid argument');
-  if (size <= 0 || flags === remapFlags.fixed || (isFixed && to < old.end && start < to + size)) fail('Invalid argument');
+  if (size <= 0 || flags === remapFlags.fixed || (isFixed && to < old.end && start < to + size))
+    fail('Invalid argument');
   if (!isMapped(space, old)) fail('Bad address');
   const kept = { start, end: Math.min(old.end, start + size) };
   const added = { start: kept.end, end: start + size };
   const last = mappingsIn(space, kept).at(-1) as Mapping;
   const grows = added.end > added.start;
-  if (grows && last.shared === undefined && last.name.startsWith('/')) refuse(k.host, 'a private mapping of a file that grows', noMemory);
+  if (grows && last.shared === undefined && last.name.startsWith('/'))
+    refuse(k.host, 'a private mapping of a file that grows', noMemory);
   const moves = isFixed || (grows && !isFree(space, added));
   if ((moves && flags === 0) || !fitsLimit(k, added)) fail(noMemory);
   const shift = moves ? placeMapping(k, isFixed ? to : 0, size, isFixed ? mapFlags.fixed : 0).start - start : 0;
-  const moved = <Range extends AddressRange>(range: Range) => ({ ...range, start: range.start + shift, end: range.end + shift });
+  const moved = <Range extends AddressRange>(range: Range) => ({
+    ...range,
+    start: range.start + shift,
+    end: range.end + shift,
+  });
   if (kept.end < old.end) removeMappings(k, { start: kept.end, end: old.end });
   if (moves) {
     removeMappings(k, moved(kept));

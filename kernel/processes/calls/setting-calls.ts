@@ -41,7 +41,9 @@ export const settingCalls: ProcessCalls = {
   ...Object.assign(
     {},
     ...Object.entries(privilegedCalls).map(([capability, names]) =>
-      refusing(names, (k, name) => (k.can(capability) ? refuse(k.host, `the system call ${name}`, notPermitted) : notPermitted)),
+      refusing(names, (k, name) =>
+        k.can(capability) ? refuse(k.host, `the system call ${name}`, notPermitted) : notPermitted,
+      ),
     ),
   ),
 
@@ -64,7 +66,9 @@ export const settingCalls: ProcessCalls = {
     k.table.clock.nowNs += yieldNs;
   },
   sched_getaffinity(k, pid, room, into) {
-    const mask = new Uint8Array(8 * Math.ceil(k.cores / 64)).map((_, i) => 2 ** Math.max(0, Math.min(8, k.cores - 8 * i)) - 1);
+    const mask = new Uint8Array(8 * Math.ceil(k.cores / 64)).map(
+      (_, i) => 2 ** Math.max(0, Math.min(8, k.cores - 8 * i)) - 1,
+    );
     k.processAt(pid);
     return room < mask.length || room % 8 !== 0 ? fail('Invalid argument') : k.setBytes(into, mask);
   },
@@ -101,19 +105,28 @@ function limit(k: ProcessKernel, pid: number, resource: number, at: number, oldA
   const process = k.processAt(pid);
   const old = process.limits[resource] ?? fail('Invalid argument');
   if (at !== 0) {
-    const [soft = 0, hard = 0] = k.numbers(at, 2).map((value) => (value < 0 || value > 2 ** 62 ? Number.POSITIVE_INFINITY : value));
+    const [soft = 0, hard = 0] = k
+      .numbers(at, 2)
+      .map((value) => (value < 0 || value > 2 ** 62 ? Number.POSITIVE_INFINITY : value));
     if (soft > hard) fail('Invalid argument');
-    if (hard > old[1] && (!k.can('SYS_RESOURCE') || (resource === resources.files && hard > descriptorsMax))) fail(notPermitted);
-    if (Number.isFinite(soft) && resource in ignoredLimits) k.host.notSimulated(`a limit on ${ignoredLimits[resource]}`);
+    if (hard > old[1] && (!k.can('SYS_RESOURCE') || (resource === resources.files && hard > descriptorsMax)))
+      fail(notPermitted);
+    if (Number.isFinite(soft) && resource in ignoredLimits)
+      k.host.notSimulated(`a limit on ${ignoredLimits[resource]}`);
     if (resource === resources.files) process.descriptors.limit = soft;
     process.limits = process.limits.with(resource, [soft, hard] satisfies Limit);
   }
-  if (oldAt !== 0) k.setNumbers(oldAt, old.map((value) => (Number.isFinite(value) ? value : -1)));
+  if (oldAt !== 0)
+    k.setNumbers(
+      oldAt,
+      old.map((value) => (Number.isFinite(value) ? value : -1)),
+    );
 }
 
 const prctlOptions: Readonly<Record<number, (k: ProcessKernel, value: number) => number | undefined>> = {
   // PR_SET_PDEATHSIG and PR_GET_PDEATHSIG
-  1: (k, signal) => void Object.assign(k.process, { deathSignal: signal > signals.last ? fail('Invalid argument') : signal }),
+  1: (k, signal) =>
+    void Object.assign(k.process, { deathSignal: signal > signals.last ? fail('Invalid argument') : signal }),
   2: (k, into) => void k.setInts(into, [k.process.deathSignal]),
   // PR_GET_DUMPABLE and PR_SET_DUMPABLE
   3: (k) => Number(k.process.isDumpable),
@@ -122,7 +135,8 @@ const prctlOptions: Readonly<Record<number, (k: ProcessKernel, value: number) =>
   7: (k) => Number(k.process.credentials.keepsCapabilities),
   8: (k, value) => void changeCredentials(k, { keepsCapabilities: value !== 0 }),
   // PR_SET_NAME and PR_GET_NAME
-  15: (k, at) => void Object.assign(k.current, { name: decodeBytes(encodeBytes(k.memory.readText(at)).subarray(0, 15)) }),
+  15: (k, at) =>
+    void Object.assign(k.current, { name: decodeBytes(encodeBytes(k.memory.readText(at)).subarray(0, 15)) }),
   16: (k, into) => void k.setBytes(into, Buffer.concat([encodeBytes(k.current.name).subarray(0, 15)], 16)),
   // PR_GET_SECCOMP
   21: () => 0,
@@ -130,7 +144,9 @@ const prctlOptions: Readonly<Record<number, (k: ProcessKernel, value: number) =>
   23: (k, bit) => Number(k.process.credentials.bounding.includes(capabilityNames[bit] ?? fail('Invalid argument'))),
   24(k, bit) {
     if (!k.can('SETPCAP')) fail(notPermitted);
-    return void changeCredentials(k, { bounding: k.process.credentials.bounding.filter((name) => name !== capabilityNames[bit]) });
+    return void changeCredentials(k, {
+      bounding: k.process.credentials.bounding.filter((name) => name !== capabilityNames[bit]),
+    });
   },
   // PR_GET_SECUREBITS
   27: (k) => (k.process.credentials.keepsCapabilities ? 0x10 : 0),

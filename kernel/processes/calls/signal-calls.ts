@@ -97,7 +97,8 @@ export const signalCalls: ProcessCalls = {
     const mask = k.maskAt(at);
     if (flags & ~(nonBlocking | closeOnExec)) fail('Invalid argument');
     const description = newDescription(readWrite | (flags & nonBlocking));
-    const own = (fd | 0) === -1 ? k.add({ kind: 'signals', ...description, mask, queues: [] }, (flags & closeOnExec) !== 0) : fd;
+    const own =
+      (fd | 0) === -1 ? k.add({ kind: 'signals', ...description, mask, queues: [] }, (flags & closeOnExec) !== 0) : fd;
     const file = k.fileAt(own);
     if (file.kind !== 'signals') fail('Invalid argument');
     file.mask = mask;
@@ -107,7 +108,8 @@ export const signalCalls: ProcessCalls = {
   kill(k, given, signal) {
     const pid = given | 0;
     if (pid > 0) return send(k, k.processAt(pid), signalFrom(k, signal));
-    const isMeant = (one: Process) => (pid === -1 ? one.pid > 1 && one !== k.process : one.group === (-pid || k.process.group));
+    const isMeant = (one: Process) =>
+      pid === -1 ? one.pid > 1 && one !== k.process : one.group === (-pid || k.process.group);
     const meant = [...k.table.processes.values().filter(isMeant)];
     const allowed = meant.filter((one) => maySignal(k, one, signal));
     if (allowed.length === 0) fail(meant.length === 0 ? 'No such process' : 'Operation not permitted');
@@ -131,7 +133,9 @@ function withoutUse(stack: SignalStack): SignalStack {
 function threadAt({ table }: ProcessKernel, id: number, pid?: number): Thread {
   if ((id | 0) <= 0) fail('Invalid argument');
   const thread = table.threads.get(id | 0);
-  return thread !== undefined && (pid === undefined || thread.process.pid === (pid | 0)) ? thread : fail('No such process');
+  return thread !== undefined && (pid === undefined || thread.process.pid === (pid | 0))
+    ? thread
+    : fail('No such process');
 }
 
 function infoAt(k: ProcessKernel, signal: number, at: number): SignalInfo {

@@ -48,7 +48,12 @@ export const timeCalls: ProcessCalls = {
   getrusage(k, who, into) {
     const { cpuNs, childrenCpuNs, space } = k.process;
     // RUSAGE_CHILDREN, RUSAGE_SELF and RUSAGE_THREAD
-    writeUsage(k, into, [childrenCpuNs, cpuNs, k.current.cpuNs][(who | 0) + 1] ?? fail('Invalid argument'), space.usedBytes);
+    writeUsage(
+      k,
+      into,
+      [childrenCpuNs, cpuNs, k.current.cpuNs][(who | 0) + 1] ?? fail('Invalid argument'),
+      space.usedBytes,
+    );
   },
 
   nanosleep: (k, at, leftAt) => sleep(k, at, leftAt),
@@ -73,9 +78,12 @@ export const timeCalls: ProcessCalls = {
     let id = 0;
     while (process.timers.has(id)) id++;
     const event = eventAt === 0 ? undefined : k.memory.read(eventAt, 20);
-    const [low = id, high = 0, signal = signals.alarm, notice = 0, thread = 0] = event ? new Int32Array(Uint8Array.from(event).buffer) : [];
+    const [low = id, high = 0, signal = signals.alarm, notice = 0, thread = 0] = event
+      ? new Int32Array(Uint8Array.from(event).buffer)
+      : [];
     const to = notice === notices.toThread ? table.threads.get(thread) : process;
-    if (to === undefined || (notice !== notices.none && (signal < 1 || signal > signals.last))) fail('Invalid argument');
+    if (to === undefined || (notice !== notices.none && (signal < 1 || signal > signals.last)))
+      fail('Invalid argument');
     const info: SignalInfo = { signal, code: origins.timer, from: [id, 0], value: [low, high] };
     k.setInts(into, [id]);
     process.timers.set(id, makeIntervalTimer(clock | 0, notice === notices.none ? undefined : { to, info }));
@@ -122,7 +130,9 @@ function readClock(k: ProcessKernel, clock: number): [seconds: number, ns: numbe
   const { nowNs, wallOffsetUs } = k.table.clock;
   if (clock > lastClock) fail('Invalid argument');
   const offsetSeconds = wallClocks.includes(clock) ? Math.floor(wallOffsetUs / 1e6) : 0;
-  const ns = isOfCpu(clock) ? cpuNsOf(k, clock) : nowNs + (wallClocks.includes(clock) ? (wallOffsetUs - offsetSeconds * 1e6) * 1000 : 0);
+  const ns = isOfCpu(clock)
+    ? cpuNsOf(k, clock)
+    : nowNs + (wallClocks.includes(clock) ? (wallOffsetUs - offsetSeconds * 1e6) * 1000 : 0);
   return [offsetSeconds + Math.floor(ns / 1e9), ns % 1e9];
 }
 
@@ -164,7 +174,11 @@ function sleep(k: ProcessKernel, at: number, leftAt: number): CallOutcome {
 /** Returns a timer of setitimer(2): that of real time, or one of the two of CPU time. */
 function alarmOf({ process }: ProcessKernel, which: number): IntervalTimer {
   if (which >>> 0 > 2) fail('Invalid argument');
-  const make = () => makeIntervalTimer(which === 0 ? clocks.monotonic : clocks.process, { to: process, info: kernelSignal(signals.alarm) });
+  const make = () =>
+    makeIntervalTimer(which === 0 ? clocks.monotonic : clocks.process, {
+      to: process,
+      info: kernelSignal(signals.alarm),
+    });
   return process.timers.getOrInsertComputed(-1 - which, make);
 }
 
@@ -182,10 +196,20 @@ function leftMsOf({ host }: ProcessKernel, { at }: IntervalTimer): number {
 
 /** Writes `struct itimerval` or `struct itimerspec`. */
 function describeTimer(k: ProcessKernel, timer: IntervalTimer, into: number, partsPerSecond: number): void {
-  k.setNumbers(into, [...splitTime(timer.intervalMs, partsPerSecond), ...splitTime(leftMsOf(k, timer), partsPerSecond)]);
+  k.setNumbers(into, [
+    ...splitTime(timer.intervalMs, partsPerSecond),
+    ...splitTime(leftMsOf(k, timer), partsPerSecond),
+  ]);
 }
 
-function armTimer(k: ProcessKernel, timer: IntervalTimer, flags: number, at: number, oldAt: number, parts: number): void {
+function armTimer(
+  k: ProcessKernel,
+  timer: IntervalTimer,
+  flags: number,
+  at: number,
+  oldAt: number,
+  parts: number,
+): void {
   const intervalMs = at === 0 ? 0 : timeoutAt(k, at, parts);
   const afterMs = at === 0 ? 0 : timeoutAt(k, at + 16, parts);
   const dueMs = flags & isAbsolute ? whenClockShows(k, timer.clock, at + 16) : k.host.monotonic() + afterMs;

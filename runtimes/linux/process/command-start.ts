@@ -28,11 +28,17 @@ export function mainArgv({ input: { config }, workload }: LinuxProcess): string[
 
 /** The capabilities that root has in a container. */
 const boundingSetOf = memoizeByObject(
-  ({ config, workload }: ContainerInput) => containerUser({ ...config, security: { ...config.security, runAsUser: 0 } }, workload).capabilities,
+  ({ config, workload }: ContainerInput) =>
+    containerUser({ ...config, security: { ...config.security, runAsUser: 0 } }, workload).capabilities,
 );
 
 /** Gives a command its process. Returns runc's words for why that cannot start, if it cannot. */
-export function startCommand(k: ProcessKernel, host: LinuxProcess, image: LinuxImage, command: Command): string | undefined {
+export function startCommand(
+  k: ProcessKernel,
+  host: LinuxProcess,
+  image: LinuxImage,
+  command: Command,
+): string | undefined {
   const { input, hostname } = host;
   const user = containerUser(input.config, input.workload);
   const variables = {

@@ -5,14 +5,25 @@ import { execError } from '../../../actors/programs/start-errors.ts';
 import type { StreamKey } from '../../../protocol/actor.ts';
 import { encodeBytes, joinBytes } from '../../../protocol/byte-text.ts';
 import type { ContainerExec, CriRefused } from '../../../protocol/messages/cri.ts';
-import type { AttachRun, CommandEnded, ExecRun, InputOpen, OutputWritten } from '../../../protocol/messages/streaming.ts';
+import type {
+  AttachRun,
+  CommandEnded,
+  ExecRun,
+  InputOpen,
+  OutputWritten,
+} from '../../../protocol/messages/streaming.ts';
 import { type Command, type LinuxProcess, mainCommand } from './state.ts';
 
 /** The most output that the kubelet keeps of a probe. */
 const probeOutputMax = 10_240;
 
 /** Adds a command, which the next step starts. */
-export function addCommand({ state }: LinuxProcess, argv: readonly string[], hasInput = false, hasTerminal = false): Command {
+export function addCommand(
+  { state }: LinuxProcess,
+  argv: readonly string[],
+  hasInput = false,
+  hasTerminal = false,
+): Command {
   const command: Command = {
     number: state.commandCount++,
     argv,
@@ -29,7 +40,10 @@ export function addCommand({ state }: LinuxProcess, argv: readonly string[], has
 }
 
 export function addProbe(process: LinuxProcess, question: ContainerExec): void {
-  if (process.failsProbe(question.body.command.join(' '))) return replyCommandResult(process, question, 1, '');
+  if (process.failsProbe(question.body.command.join(' '))) {
+    replyCommandResult(process, question, 1, '');
+    return;
+  }
   const command = addCommand(process, question.body.command);
   command.asked = { question, output: '', timer: process.setTimer(timeoutMsOf(question), { command: command.number }) };
 }
@@ -81,7 +95,8 @@ export function closeInput(process: LinuxProcess, { note }: { note: unknown }): 
 export function removeViewer({ state }: LinuxProcess, key: StreamKey): void {
   for (const command of state.commands.values()) {
     const others = command.viewers.filter(({ from, stream }) => from !== key.from || stream !== key.stream);
-    command.isCancelled ||= others.length < command.viewers.length && command.hasTerminal && command.number !== mainCommand;
+    command.isCancelled ||=
+      others.length < command.viewers.length && command.hasTerminal && command.number !== mainCommand;
     command.viewers = others;
   }
 }
@@ -102,7 +117,11 @@ export function endCommand(process: LinuxProcess, command: Command, exitCode: nu
   command.asked = undefined;
   process.clearTimer(asked.timer);
   if (error === undefined) replyCommandResult(process, asked.question, exitCode, asked.output);
-  else process.actor.reply<CriRefused>(asked.question, 'cri.refused', { code: 'Unknown', message: `rpc error: code = Unknown desc = ${error}` });
+  else
+    process.actor.reply<CriRefused>(asked.question, 'cri.refused', {
+      code: 'Unknown',
+      message: `rpc error: code = Unknown desc = ${error}`,
+    });
 }
 
 function endViewers({ actor }: LinuxProcess, command: Command, body: CommandEnded['body']): void {

@@ -2,7 +2,9 @@
 
 import { usualMachine } from '../../../actors/node/container/app/proc-files.ts';
 import { taskError } from '../../../actors/programs/start-errors.ts';
+import { pollEvents } from '../../../kernel/calls/readiness.ts';
 import { wake } from '../../../kernel/calls/waits.ts';
+import { readinessOf } from '../../../kernel/open-files.ts';
 import { pipeBytesMax, readPipe, unreadInPipe, writePipe } from '../../../kernel/pipes.ts';
 import { ContainerKernel } from '../../../kernel/processes/container-kernel.ts';
 import { endProcess } from '../../../kernel/processes/life-cycle.ts';
@@ -10,8 +12,6 @@ import type { Process, Thread } from '../../../kernel/processes/process-table.ts
 import { runThreads, type Supervisor } from '../../../kernel/processes/scheduler.ts';
 import { kernelSignal, sendSignal } from '../../../kernel/processes/signals.ts';
 import { nameOfSignal, origins, parseSignal, type SignalInfo, signals } from '../../../kernel/signal-queues.ts';
-import { readinessOf } from '../../../kernel/open-files.ts';
-import { pollEvents } from '../../../kernel/calls/readiness.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
 import type { Frame } from '../../process/network/frames.ts';
 import { reportAssumedCrash, StepOutput } from '../../process/output.ts';
@@ -31,7 +31,14 @@ const busyPauseMs = 50;
 const measuring = { work: 1000, afterMsMin: 100, afterMsMax: 30_000 } as const;
 /** As `dirty_writeback_centisecs`. */
 const writeBackMs = 5000;
-const crashSignals: readonly number[] = [signals.segv, signals.abort, signals.bus, signals.illegal, signals.arithmetic, signals.trap];
+const crashSignals: readonly number[] = [
+  signals.segv,
+  signals.abort,
+  signals.bus,
+  signals.illegal,
+  signals.arithmetic,
+  signals.trap,
+];
 const lastWordsMax = 500;
 const piece = Buffer.alloc(pipeBytesMax);
 
@@ -58,7 +65,8 @@ export class LinuxStep implements Supervisor {
     this.#kernel = new ContainerKernel(host, state, state.memory, Math.ceil(machine.cores));
     host.kernel = this.#kernel;
     this.#output = new StepOutput((what) => process.notSimulated(what));
-    this.#roomBytes = (input.config.resources.memoryLimitBytes ?? machine.memoryBytes) - process.usedMemoryBytes() + state.usedBytes;
+    this.#roomBytes =
+      (input.config.resources.memoryLimitBytes ?? machine.memoryBytes) - process.usedMemoryBytes() + state.usedBytes;
   }
 
   run(frames: readonly Frame[]): void {
@@ -71,7 +79,11 @@ export class LinuxStep implements Supervisor {
     for (const command of state.commands.values()) this.#prepare(command);
     const first = state.commands.get(mainCommand)?.process as Process;
     if (frames.some(({ kind }) => kind === 'signal'))
-      sendSignal(k, first, { signal: parseSignal(this.#image.stopSignal ?? '') ?? signals.term, code: origins.user, from: [0, 0] });
+      sendSignal(k, first, {
+        signal: parseSignal(this.#image.stopSignal ?? '') ?? signals.term,
+        code: origins.user,
+        from: [0, 0],
+      });
     const nextNs = runThreads(k, this, startNs);
     state.wakeNs = Number.isFinite(nextNs) ? Math.max(1, nextNs - state.startedMs * 1e6) : 0;
     this.#passStreams();
@@ -96,7 +108,8 @@ export class LinuxStep implements Supervisor {
     if (Math.abs(offsetUs - clock.wallOffsetUs) < 10) return startNs;
     clock.wallOffsetUs = offsetUs;
     // Those who wait for a time of day look at the clock again.
-    for (const [thread, { wait }] of waits.sleepers) if (wait.for === 'readiness' && wait.files.length === 0) wake(waits, thread);
+    for (const [thread, { wait }] of waits.sleepers)
+      if (wait.for === 'readiness' && wait.files.length === 0) wake(waits, thread);
     return startNs;
   }
 
@@ -107,7 +120,8 @@ export class LinuxStep implements Supervisor {
     if (command.isCancelled && command.process === undefined) this.#state.commands.delete(command.number);
     else if (command.process === undefined) {
       const error = startCommand(k, process, this.#image, command);
-      if (error !== undefined && command.number === mainCommand) this.#exit = [128, 'StartError', taskError(`error during container init: ${error}`)];
+      if (error !== undefined && command.number === mainCommand)
+        this.#exit = [128, 'StartError', taskError(`error during container init: ${error}`)];
       else if (error !== undefined) endCommand(process, command, 0, error);
       // It begins with what other containers have written.
       else if (command.number !== mainCommand && process.input.config.volumes && process.mayFetchVolumes())
@@ -130,12 +144,16 @@ export class LinuxStep implements Supervisor {
   onBusy({ id, process, busyMs }: Thread): boolean {
     const k = this.#kernel;
     if (busyMs >= busyMsMax) {
-      reportAssumedCrash(this.#process, `a thread has computed for ${busyMsMax / 1000} s without a system call`, process.executable);
+      reportAssumedCrash(
+        this.#process,
+        `a thread has computed for ${busyMsMax / 1000} s without a system call`,
+        process.executable,
+      );
       k.table.doomed.set(process, kernelSignal(signals.kill));
       return false;
     }
     // One tick may come at any moment.
-    if (!this.#process.actor.isLive || busyMs <= 2 * busyPauseMs) return true;
+    if (!this.#state.memory.isLive || busyMs <= 2 * busyPauseMs) return true;
     k.table.clock.nowNs += busyPauseMs * 1e6;
     k.state.waits.woken.push(id);
     return false;
@@ -167,7 +185,8 @@ export class LinuxStep implements Supervisor {
     const { end, waiting } = input;
     if (end === undefined) return;
     const isUnread = (readinessOf(end) & pollEvents.error) !== 0;
-    if (waiting.length > 0 && !isUnread) input.waiting = waiting.subarray(writePipe(this.#state.waits, end, waiting) ?? 0);
+    if (waiting.length > 0 && !isUnread)
+      input.waiting = waiting.subarray(writePipe(this.#state.waits, end, waiting) ?? 0);
     if (!isUnread && (input.isOpen || input.waiting.length > 0)) return;
     input.end = undefined;
     this.#kernel.release(end);
@@ -196,11 +215,16 @@ export class LinuxStep implements Supervisor {
     const state = this.#state;
     const { table, memory } = state;
     const nowMs = this.#kernel.host.monotonic();
-    if (nowMs - state.measuredMs < (table.unmeasuredWork < measuring.work ? measuring.afterMsMax : measuring.afterMsMin)) return;
+    if (
+      nowMs - state.measuredMs <
+      (table.unmeasuredWork < measuring.work ? measuring.afterMsMax : measuring.afterMsMin)
+    )
+      return;
     table.unmeasuredWork = 0;
     state.measuredMs = nowMs;
     state.usedBytes = memory.usedBytes();
-    for (const { threads, space } of table.processes.values()) if (threads[0]) space.usedBytes = memory.bytesOf(threads[0].id);
+    for (const { threads, space } of table.processes.values())
+      if (threads[0]) space.usedBytes = memory.bytesOf(threads[0].id);
     this.#process.updateMemory();
   }
 }

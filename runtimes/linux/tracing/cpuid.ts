@@ -81,9 +81,12 @@ function isInstruction(code: Buffer, place: number, functionStart: number | unde
 /** Returns where the function begins that has a place in a file, if `.eh_frame_hdr` knows it. */
 function functionStartOf(file: Buffer, { segments }: ElfFile, place: number): number | undefined {
   const table = segments.find(({ type }) => type === segmentTypes.unwindTable);
-  const code = segments.find(({ type, offset, storedBytes }) => type === segmentTypes.load && offset <= place && place < offset + storedBytes);
+  const code = segments.find(
+    ({ type, offset, storedBytes }) => type === segmentTypes.load && offset <= place && place < offset + storedBytes,
+  );
   // Every linker writes version 1 with numbers of four bytes, relative to the table.
-  if (table === undefined || code === undefined || file.toString('hex', table.offset, table.offset + 4) !== '011b033b') return undefined;
+  if (table === undefined || code === undefined || file.toString('hex', table.offset, table.offset + 4) !== '011b033b')
+    return undefined;
   const entry = (i: number, field: number) => file.readInt32LE(table.offset + 12 + 8 * i + 4 * field);
   const wanted = place - code.offset + code.address - table.address;
   let after = 0;

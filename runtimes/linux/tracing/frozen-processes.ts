@@ -13,7 +13,11 @@ export function copyThreads(threads: Threads): Threads {
       return new RealMemory(memory.tracee.fork(), memory.inheritedBytes);
     });
   for (const [memory, copy] of copies) copy.parent = copies.get(memory?.parent);
-  const copyOf = (thread: ThreadContext) => ({ ...thread, memory: copies.get(thread.memory) as RealMemory, registers: thread.registers.slice() });
+  const copyOf = (thread: ThreadContext) => ({
+    ...thread,
+    memory: copies.get(thread.memory) as RealMemory,
+    registers: thread.registers.slice(),
+  });
   return new Map(threads.entries().map(([id, thread]) => [id, copyOf(thread)]));
 }
 

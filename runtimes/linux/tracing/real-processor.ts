@@ -1,10 +1,10 @@
 /** The real processes of one container, as the kernel's `Processor`. */
 
-import { pageBytes } from '../../../protocol/files/pages.ts';
 import { type SavedObject, SavesItself } from '../../../engine/saves-itself.ts';
 import { x86Abi } from '../../../kernel/linux/x86-64-abi.ts';
 import { type AddressRange, protections } from '../../../kernel/memory/address-space.ts';
 import type { Backing, Clock, Processor, SignalFrame } from '../../../kernel/processes/processor.ts';
+import { pageBytes } from '../../../protocol/files/pages.ts';
 import { features, findPatches, type Patch } from './cpuid.ts';
 import { firstProcess } from './first-process.ts';
 import { copyThreads, killThreads } from './frozen-processes.ts';
@@ -16,11 +16,20 @@ import { elfMachine, vdsoAt } from './stub.ts';
 import { runThread } from './thread-turns.ts';
 import { initialRegisters, places } from './tracee.ts';
 
-const namedPlaces = { stack: places.rsp, threadPointer: places.fs, instruction: places.rip, result: places.rax } as const;
+const namedPlaces = {
+  stack: places.rsp,
+  threadPointer: places.fs,
+  instruction: places.rip,
+  result: places.rax,
+} as const;
 /** MAP_FIXED and MAP_NORESERVE, with MAP_SHARED, MAP_PRIVATE or also MAP_ANONYMOUS. */
 const mapFlags = { shared: 0x4011, private: 0x4012, zeros: 0x4032 } as const;
 /** AT_HWCAP, AT_SYSINFO_EHDR and AT_MINSIGSTKSZ */
-const auxiliaryVector = [[16, features.edx], [33, vdsoAt], [51, 2048]] as const;
+const auxiliaryVector = [
+  [16, features.edx],
+  [33, vdsoAt],
+  [51, 2048],
+] as const;
 
 /** By the paths of real files, which never change. */
 const knownPatches = new Map<string, readonly Patch[]>();
@@ -36,6 +45,14 @@ export class RealProcessor extends SavesItself implements Processor {
   });
   /** What it has used at the last measurement, and every page that may have been added since. */
   #bytesAtMost = Number.POSITIVE_INFINITY;
+  #isLive = false;
+
+  get isLive() {
+    return this.#isLive;
+  }
+  noteLive(): void {
+    this.#isLive = true;
+  }
 
   get abi() {
     return x86Abi;
@@ -141,12 +158,19 @@ export class RealProcessor extends SavesItself implements Processor {
 
   map(id: number, { start, end }: AddressRange, protection: number, backing?: Backing): void {
     const tracee = this.#changed(id);
-    if (backing === undefined) return tracee.queue(['mmap', start, end - start, protection, mapFlags.zeros, -1]);
+    if (backing === undefined) {
+      tracee.queue(['mmap', start, end - start, protection, mapFlags.zeros, -1]);
+      return;
+    }
     const { from, offset, isShared } = backing;
     const path = typeof from === 'string' ? from : pathOfDescriptor(this.#shared.descriptorOf(from));
     // It has no descriptor, so the file gets 0.
     const flags = isShared ? mapFlags.shared : mapFlags.private;
-    tracee.queue(['open', path, isShared ? 2 : 0], ['mmap', start, end - start, protection, flags, 0, offset], ['close', 0]);
+    tracee.queue(
+      ['open', path, isShared ? 2 : 0],
+      ['mmap', start, end - start, protection, flags, 0, offset],
+      ['close', 0],
+    );
     if (isShared || !(protection & protections.execute)) return;
     for (const patch of from === path ? knownPatches.getOrInsertComputed(path, findPatches) : findPatches(path)) {
       const at = start + patch.offset - offset;
@@ -185,7 +209,9 @@ export class RealProcessor extends SavesItself implements Processor {
 
   usedBytes(): number {
     this.#shared.writtenBytes = 0;
-    this.#bytesAtMost = this.#memories.values().reduce((sum, memory) => sum + memory.ownBytes(), this.#shared.usedBytes());
+    this.#bytesAtMost = this.#memories
+      .values()
+      .reduce((sum, memory) => sum + memory.ownBytes(), this.#shared.usedBytes());
     return this.#bytesAtMost;
   }
 
@@ -208,7 +234,8 @@ export class RealProcessor extends SavesItself implements Processor {
       restore: () => {
         this.release();
         this.#shared.restore(files);
-        for (const [id, { memory, registers, vectors }] of copyThreads(frozen)) this.#add(id, memory, registers, vectors);
+        for (const [id, { memory, registers, vectors }] of copyThreads(frozen))
+          this.#add(id, memory, registers, vectors);
         this.#bytesAtMost = Number.POSITIVE_INFINITY;
       },
       release() {

@@ -72,7 +72,9 @@ export class SharedFiles implements SharedPages {
   }
 
   usedBytes(): number {
-    return this.#files.values().reduce((sum, { fd, isCounted }) => sum + (isCounted ? 512 * fstatSync(fd).blocks : 0), 0);
+    return this.#files
+      .values()
+      .reduce((sum, { fd, isCounted }) => sum + (isCounted ? 512 * fstatSync(fd).blocks : 0), 0);
   }
 
   release(): void {

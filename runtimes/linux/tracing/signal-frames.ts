@@ -6,10 +6,23 @@ import { getWord, setWord } from './own-calls.ts';
 import { places, type Tracee } from './tracee.ts';
 
 /** The words of `struct rt_sigframe`, whose context begins after the return address. */
-const frameWords = { restorer: 0, flags: 1, stack: 3, registers: 6, segments: 24, trap: 26, address: 28, vectors: 29, mask: 38, info: 39 } as const;
+const frameWords = {
+  restorer: 0,
+  flags: 1,
+  stack: 3,
+  registers: 6,
+  segments: 24,
+  trap: 26,
+  address: 28,
+  vectors: 29,
+  mask: 38,
+  info: 39,
+} as const;
 const frameBytes = 8 * frameWords.info + signalInfoBytes;
 /** The order of the registers in `struct sigcontext`. */
-const savedPlaces = 'r8 r9 r10 r11 r12 r13 r14 r15 rdi rsi rbp rbx rdx rax rcx rsp rip flags'.split(' ').map((name) => places[name as keyof typeof places]);
+const savedPlaces = 'r8 r9 r10 r11 r12 r13 r14 r15 rdi rsi rbp rbx rdx rax rcx rsp rip flags'
+  .split(' ')
+  .map((name) => places[name as keyof typeof places]);
 /** The parts of an `xsave` area: x87 and SSE, bytes for software, the header, and the upper halves of AVX. */
 const vectorParts = { controlMask: 28, software: 416, header: 512, upper: 576, end: 832 } as const;
 const redZoneBytes = 128;
@@ -24,8 +37,10 @@ export function pushFrame(tracee: Tracee, registers: Int32Array, vectors: Buffer
   const bytes = Buffer.from(new ArrayBuffer(vectorsAt + vectorParts.end - at));
   const ints = new Int32Array(bytes.buffer);
   setWord(ints, frameWords.restorer, restorer);
-  for (const [i, value] of [stack.start, stack.flags >>> 0, stack.size].entries()) setWord(ints, frameWords.stack + i, value);
-  for (const [i, place] of savedPlaces.entries()) ints.set(registers.subarray(2 * place, 2 * place + 2), 2 * (frameWords.registers + i));
+  for (const [i, value] of [stack.start, stack.flags >>> 0, stack.size].entries())
+    setWord(ints, frameWords.stack + i, value);
+  for (const [i, place] of savedPlaces.entries())
+    ints.set(registers.subarray(2 * place, 2 * place + 2), 2 * (frameWords.registers + i));
   setWord(ints, frameWords.segments, getWord(registers, places.cs));
   if (info.signal === signals.segv && info.code > 0) {
     // A page fault.
@@ -61,8 +76,13 @@ export function popFrame(tracee: Tracee, registers: Int32Array, vectors: Buffer)
     const hasUpper = vectors.subarray(vectorParts.upper, vectorParts.end).some(Boolean);
     vectors[vectorParts.header] = (vectors[vectorParts.header] as number) | (hasUpper ? 7 : 3);
   }
-  for (const [i, place] of savedPlaces.entries()) registers.set(ints.subarray(2 * (frameWords.registers + i)).subarray(0, 2), 2 * place);
-  const stack = { start: word(frameWords.stack), flags: word(frameWords.stack + 1) | 0, size: word(frameWords.stack + 2) };
+  for (const [i, place] of savedPlaces.entries())
+    registers.set(ints.subarray(2 * (frameWords.registers + i)).subarray(0, 2), 2 * place);
+  const stack = {
+    start: word(frameWords.stack),
+    flags: word(frameWords.stack + 1) | 0,
+    size: word(frameWords.stack + 2),
+  };
   return { mask: new BigUint64Array(bytes.buffer)[frameWords.mask] as bigint, stack };
 }
 

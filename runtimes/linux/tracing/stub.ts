@@ -3,9 +3,9 @@
  * is a copy of it, into which Troupe maps the real program. It has a loop that makes system calls for Troupe, and a vDSO.
  */
 
-import { pageBytes } from '../../../protocol/files/pages.ts';
 import { layout } from '../../../kernel/memory/address-space.ts';
 import { elfHeaderBytes, segmentHeaderBytes, segmentTypes } from '../../../kernel/processes/elf-files.ts';
+import { pageBytes } from '../../../protocol/files/pages.ts';
 
 export const elfMachine = 62;
 const stubAt = layout.end;
@@ -65,7 +65,11 @@ const vdsoFunctions = {
 type Segment = readonly [type: number, flags: number, offset: number, address: number, stored: number, size: number];
 
 function elfHead(type: number, entry: number, segments: readonly Segment[]): Buffer {
-  const head = [hex('7f454c46 020101 000000000000000000'), ints(type | (elfMachine << 16), 1), words(entry, elfHeaderBytes, 0)];
+  const head = [
+    hex('7f454c46 020101 000000000000000000'),
+    ints(type | (elfMachine << 16), 1),
+    words(entry, elfHeaderBytes, 0),
+  ];
   const sizes = ints(0, elfHeaderBytes | (segmentHeaderBytes << 16), segments.length, 0);
   const table = segments.flatMap(([kind, flags, offset, address, stored, size]) => [
     ints(kind, flags),
@@ -76,7 +80,15 @@ function elfHead(type: number, entry: number, segments: readonly Segment[]): Buf
 
 /** Returns the smallest shared library that glibc, musl and Go accept. Each of its parts has 256 bytes. */
 function vdso(): Buffer {
-  const places = { dynamic: 0x100, hash: 0x200, symbols: 0x300, names: 0x400, versions: 0x500, code: 0x600, end: 0x700 };
+  const places = {
+    dynamic: 0x100,
+    hash: 0x200,
+    symbols: 0x300,
+    names: 0x400,
+    versions: 0x500,
+    code: 0x600,
+    end: 0x700,
+  };
   const functions = Object.entries(vdsoFunctions);
   const names = `\0${Object.keys(vdsoFunctions).join('\0')}\0`;
   const code = Buffer.concat(Object.values(vdsoFunctions));
@@ -92,7 +104,20 @@ function vdso(): Buffer {
       [2, 4, places.dynamic, places.dynamic, 0x100, 0x100],
     ]),
     // DT_HASH, DT_STRTAB, DT_SYMTAB, DT_STRSZ, DT_SYMENT and DT_VERDEF
-    words(4, places.hash, 5, places.names, 6, places.symbols, 10, names.length, 11, symbolBytes, 0x6fff_fffc, places.versions),
+    words(
+      4,
+      places.hash,
+      5,
+      places.names,
+      6,
+      places.symbols,
+      10,
+      names.length,
+      11,
+      symbolBytes,
+      0x6fff_fffc,
+      places.versions,
+    ),
     // One bucket, whose chain has all symbols.
     ints(1, functions.length + 1, 1, 0, ...functions.map((_, i) => (i + 2) % (functions.length + 1))),
     Buffer.concat([Buffer.alloc(symbolBytes), ...symbols]),
@@ -124,5 +149,12 @@ export function seccompFilter(): Buffer {
   const unlessEqual = (value: number, skipped: number) => ints(0x15 | (skipped << 24), value);
   const give = (action: number) => ints(0x06, action);
   const [allow, failWithEnosys] = [0x7fff_0000, 0x5_0026].map(give) as [Buffer, Buffer];
-  return Buffer.concat([load(12), unlessEqual(Math.floor(place / 2 ** 32), 3), load(8), unlessEqual(place, 1), allow, failWithEnosys]);
+  return Buffer.concat([
+    load(12),
+    unlessEqual(Math.floor(place / 2 ** 32), 3),
+    load(8),
+    unlessEqual(place, 1),
+    allow,
+    failWithEnosys,
+  ]);
 }

@@ -24,7 +24,8 @@ export function runThread(thread: ThreadContext, clock: Clock): Stop {
   const { tracee } = memory;
   const { ints, bytes } = firstProcess().shared;
   if (shownOffsetUs !== clock.wallOffsetUs)
-    for (const id of wallClocks) bytes.writeBigInt64LE(1000n * BigInt(clock.wallOffsetUs), 8 * (clockWords.offsets + id));
+    for (const id of wallClocks)
+      bytes.writeBigInt64LE(1000n * BigInt(clock.wallOffsetUs), 8 * (clockWords.offsets + id));
   shownOffsetUs = clock.wallOffsetUs;
   thread.limitNs ??= clock.nowNs + readingsMax * clock.readingNs;
   setWord(ints, clockWords.limit, thread.limitNs);
@@ -46,7 +47,11 @@ export function runThread(thread: ThreadContext, clock: Clock): Stop {
 }
 
 function callOf(registers: Int32Array): Stop {
-  return { is: 'call', number: getWord(registers, places.call), args: argumentPlaces.map((place) => getWord(registers, place)) };
+  return {
+    is: 'call',
+    number: getWord(registers, places.call),
+    args: argumentPlaces.map((place) => getWord(registers, place)),
+  };
 }
 
 /** Returns undefined if the thread just goes on. */

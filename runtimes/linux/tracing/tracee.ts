@@ -9,7 +9,30 @@ import { FixedMemory, getWord, lastError, numberOf, ownCall, setWord } from './o
 import { callsAt, sharedAt } from './stub.ts';
 
 /** The places in `user_regs_struct`. */
-export const places = { r15: 0, r14: 1, r13: 2, r12: 3, rbp: 4, rbx: 5, r11: 6, r10: 7, r9: 8, r8: 9, rax: 10, rcx: 11, rdx: 12, rsi: 13, rdi: 14, call: 15, rip: 16, cs: 17, flags: 18, rsp: 19, ss: 20, fs: 21 } as const;
+export const places = {
+  r15: 0,
+  r14: 1,
+  r13: 2,
+  r12: 3,
+  rbp: 4,
+  rbx: 5,
+  r11: 6,
+  r10: 7,
+  r9: 8,
+  r8: 9,
+  rax: 10,
+  rcx: 11,
+  rdx: 12,
+  rsi: 13,
+  rdi: 14,
+  call: 15,
+  rip: 16,
+  cs: 17,
+  flags: 18,
+  rsp: 19,
+  ss: 20,
+  fs: 21,
+} as const;
 export const registerCount = 27;
 
 /** Why it has stopped, if not for another signal. The tick is SIGVTALRM, which the program never sees. */
@@ -20,14 +43,27 @@ export const tickMs = 100;
 /** A real system call: its name, and its arguments. A text is passed by its address. */
 export type RealCall = readonly [name: string, ...args: (number | string | Buffer)[]];
 
-const requests = { pokeText: 4, pokeUser: 6, resume: 7, getRegisters: 12, setRegisters: 13, emulate: 31, setOptions: 0x4200, getSignal: 0x4202, getSet: 0x4204, setSet: 0x4205 } as const;
+const requests = {
+  pokeText: 4,
+  pokeUser: 6,
+  resume: 7,
+  getRegisters: 12,
+  setRegisters: 13,
+  emulate: 31,
+  setOptions: 0x4200,
+  getSignal: 0x4202,
+  getSet: 0x4204,
+  setSet: 0x4205,
+} as const;
 /** Marks the stops at calls, traces forks, and kills the process if Troupe dies. */
 const options = 0x1 | 0x2 | 0x10_0000;
 /** NT_X86_XSTATE */
 const vectorSet = 0x202;
 /** __WALL */
 const anyChild = 0x4000_0000;
-const [ptrace, wait4, readMemory, writeMemory] = ['ptrace', 'wait4', 'process_vm_readv', 'process_vm_writev'].map(numberOf) as [number, number, number, number];
+const [ptrace, wait4, readMemory, writeMemory] = ['ptrace', 'wait4', 'process_vm_readv', 'process_vm_writev'].map(
+  numberOf,
+) as [number, number, number, number];
 
 const registers = new FixedMemory(8 * registerCount);
 /** A status, two `iovec`, and `struct rusage`, by their words. */
@@ -81,7 +117,10 @@ export class Tracee {
     this.#queued = [];
     const results = this.call(calls);
     const failed = results.findIndex((result) => result < 0);
-    if (failed >= 0) throw new Error(`this machine refuses ${calls[failed]?.join(' ')} to a Linux program (error ${-(results[failed] ?? 0)})`);
+    if (failed >= 0)
+      throw new Error(
+        `this machine refuses ${calls[failed]?.join(' ')} to a Linux program (error ${-(results[failed] ?? 0)})`,
+      );
     for (const [at, word] of this.#patches.splice(0)) pokeText(this.pid, at, word);
   }
 
@@ -137,14 +176,16 @@ export class Tracee {
   #go(request: number): number {
     ownCall(ptrace, request, this.pid);
     const stop = this.#wait();
-    if (stop === undefined) throw new Error('the real process of a Linux program was killed from outside, perhaps for lack of memory');
+    if (stop === undefined)
+      throw new Error('the real process of a Linux program was killed from outside, perhaps for lack of memory');
     return stop;
   }
 
   /** Returns why it has stopped, or undefined if it is gone. */
   #wait(): number | undefined {
     // 4 is EINTR.
-    while (ownCall(wait4, this.pid, smallAt('status'), anyChild, smallAt('usage')) < 0) if (lastError() !== 4) return undefined;
+    while (ownCall(wait4, this.pid, smallAt('status'), anyChild, smallAt('usage')) < 0)
+      if (lastError() !== 4) return undefined;
     const faults = getWord(small.ints, smallWords.faults) + getWord(small.ints, smallWords.faults + 1);
     this.touchedPages += faults - this.#faults;
     this.#faults = faults;
@@ -171,7 +212,8 @@ export class Tracee {
   /** The registers of `xsave`, in its standard layout. */
   getVectors(): Buffer {
     this.#setVector('local', transfer.address, transfer.bytes.length);
-    if (ownCall(ptrace, requests.getSet, this.pid, vectorSet, smallAt('local')) < 0) throw new Error('this processor has no xsave');
+    if (ownCall(ptrace, requests.getSet, this.pid, vectorSet, smallAt('local')) < 0)
+      throw new Error('this processor has no xsave');
     return Buffer.from(transfer.bytes.subarray(0, getWord(small.ints, smallWords.local + 1)));
   }
 

@@ -1,8 +1,8 @@
 /** The files of `/proc` and `/sys/fs/cgroup` (cgroup v2) that probes and scripts read. Each is made when it is read. */
 
-import { capabilityNames, maskOfCapabilities } from '../../../../kernel/processes/credentials.ts';
 import { mountInfo } from '../../../../kernel/files/mounts.ts';
 import { containerUser } from '../../../../kernel/files/users.ts';
+import { capabilityNames, maskOfCapabilities } from '../../../../kernel/processes/credentials.ts';
 import { ownField } from '../../../../protocol/copy-object.ts';
 import { digestOf } from '../../../../protocol/image-reference.ts';
 import { cpuMaxText, memoryMaxText } from '../../../../protocol/kubernetes/cpu-shares.ts';

@@ -1,8 +1,8 @@
 /** Commands that the kubelet runs in a container: exec probes and lifecycle hooks. */
 
+import type { ContainerExec, CriRefused } from '../../../../protocol/messages/cri.ts';
 import { replyCommandResult, replyTimeout, timeoutMsOf } from '../../command-replies.ts';
 import { execError, notFoundError } from '../../start-errors.ts';
-import type { ContainerExec, CriRefused } from '../../../../protocol/messages/cri.ts';
 import { mentionsVolume } from '../../volume-paths.ts';
 import { isDatabaseClient } from '../databases/clients.ts';
 import { isKnownCommand } from '../known-programs.ts';

@@ -53,7 +53,6 @@ export function lacksCommand(process: ShellHost, command: readonly string[]): bo
   return isMissingCommand(process.input, command, hasFile) && !hasFile(packageLog);
 }
 
-
 /** Returns the executables of the image for a session's script, if it has any. */
 export function executablesOf(process: ShellHost, session: CommandSession): ImageExecutables | undefined {
   const programs = process.input.workload.executables;

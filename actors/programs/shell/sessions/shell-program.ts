@@ -1,10 +1,10 @@
 /** The shell as a program: it runs the container's command, probes, hooks, and the commands of `kubectl exec`. */
 
-import type { ExecRun } from '../../../../protocol/messages/streaming.ts';
-import { replyCommandResult } from '../../command-replies.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type { PortsListed } from '../../../../protocol/messages/network.ts';
+import type { ExecRun } from '../../../../protocol/messages/streaming.ts';
 import { defineBuiltIn } from '../../built-in-program.ts';
+import { replyCommandResult } from '../../command-replies.ts';
 import { startCommand } from '../script.ts';
 import { answerQuery } from '../script-steps.ts';
 import { addSession, removeIfDone, stepSession, terminateCommand, variablesOf } from './command-sessions.ts';

@@ -52,6 +52,11 @@ export class SavedState {
   restore(): void {
     for (const saved of this.#saved) saved.restore();
   }
+
+  /** Frees what it has outside the heap, such as real processes. It cannot be restored afterwards. */
+  release(): void {
+    for (const saved of this.#saved) saved.release?.();
+  }
 }
 
 /** Returns whether an object is a message or an API object. Those never change. */

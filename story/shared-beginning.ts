@@ -1,5 +1,8 @@
 /** Finds out how long the runs of two stories are the same, by comparing the stories. */
 
+import { log } from './conditions/log.ts';
+import type { LogCondition } from './format/condition-fields.ts';
+import { sourceAndLineOf } from './play/log-search.ts';
 import { dirname, join } from 'node:path';
 import { conditionParts } from './conditions/conditions.ts';
 import type { Step } from './format/step.ts';
@@ -51,22 +54,29 @@ function setUpOf({ story, manifests, skipsFingerprint = false }: PreparedStory):
     // A run notes when it got ready only if it has traffic.
     [traffic === undefined, hasConditions && flowNames(story)],
     manifests.first.map(({ object }) => object),
+    searchedLines(story),
   ];
 }
 
+function searchedLines(story: Story): string[] {
+  const parts = allConditions(story).flatMap(conditionParts);
+  const searches = parts.flatMap(({ definition, value }) => (definition === log ? sourceAndLineOf(value as LogCondition) : []));
+  return [...new Set(searches)].sort();
+}
+
 /**
- * Users' code may keep state of its own, except in Go. That of a real process cannot be saved. The counters of messages
+ * Users' code may keep state of its own, except in Go and in a real image. That of Node.js cannot be saved. The counters of messages
  * belong to one story.
  */
 export function canStartLate({ story, code, trustsPrograms = false }: PreparedStory): boolean {
   const { addons = [], servers } = story.cluster ?? {};
   const trusted = addons.filter(
-    ({ go, node, linux }) => go !== undefined || (trustsPrograms && (node ?? linux) === undefined),
+    ({ go, node, linux }) => (go ?? linux) !== undefined || (trustsPrograms && node === undefined),
   );
   const files = trusted.flatMap(({ file, sources }) => sources.map((source) => join(dirname(file), source)));
   if (trusted.length < addons.length || code.some((file) => !files.includes(file)) || servers !== undefined)
     return false;
-  return allConditions(story).every((one) => conditionParts(one).every(({ definition }) => !definition.begin));
+  return allConditions(story).every((one) => conditionParts(one).every(({ definition }) => !definition.begin || definition === log));
 }
 
 /** Returns how many of the first steps are the same. */

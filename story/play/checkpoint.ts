@@ -85,8 +85,15 @@ export class Checkpoint {
 
   /** Takes the run back to the checkpoint. */
   restore(): void {
+    // Containers that have started since then must not keep their real processes.
+    this.observed.run.context.engine.release();
     this.#state.restore();
     for (const one of transitionsOf(this.observed.run.context.engine)) one.count = this.#transitionCounts.get(one) ?? 0;
+  }
+
+  /** Frees its real processes. It cannot be restored afterwards. */
+  release(): void {
+    this.#state.release();
   }
 
   /** Returns the run at the checkpoint, ready to play the rest of a story. `observer` sees only that part. */

@@ -30,13 +30,20 @@ interface FollowedLog {
   periodicAt: number;
 }
 
+/** Returns what a condition searches for. Stories that search for the same can share a checkpoint. */
+export function sourceAndLineOf({ line, pod, container, addon }: LogCondition): string {
+  return JSON.stringify([line, pod, container, addon]);
+}
+
 /** The searches of a run. */
 export class LogSearches {
-  readonly #searches = new Map<LogCondition, LogSearch>();
+  /** By `sourceAndLineOf`. */
+  private readonly searches = new Map<string, LogSearch>();
 
   listen({ engine, cluster }: Pick<RunState, 'engine' | 'cluster'>, condition: LogCondition): void {
+    if (this.searches.has(sourceAndLineOf(condition))) return;
     const search = new LogSearch(engine, condition);
-    this.#searches.set(condition, search);
+    this.searches.set(sourceAndLineOf(condition), search);
     const { addon, pod = '*', container } = condition;
     if (addon !== undefined) {
       search.hasSource = true;
@@ -56,13 +63,14 @@ export class LogSearches {
       },
       // The state of an actor is gone when its end is reported.
       sent: ({ from }) => search.holdState(from),
+      timerFired: (address) => search.holdState(address),
       ended: ({ address }) => search.end(address),
     });
   }
 
   /** @throws StoryError where the logs were not followed */
   read(condition: LogCondition): FoundLines {
-    const search = this.#searches.get(condition);
+    const search = this.searches.get(sourceAndLineOf(condition));
     if (search === undefined) throw new StoryError('logs must be read from the start of the run, but were not');
     return search.read();
   }
@@ -73,9 +81,9 @@ class LogSearch {
   hasSource = false;
   readonly #engine: Engine;
   readonly #text: string;
-  readonly #running = new Map<string, FollowedLog>();
-  #found = 0;
-  #last: { readonly text: string; readonly at: number } | undefined;
+  private readonly running = new Map<string, FollowedLog>();
+  private found = 0;
+  private last: { readonly text: string; readonly at: number } | undefined;
 
   constructor(engine: Engine, { line }: LogCondition) {
     this.#engine = engine;
@@ -84,30 +92,33 @@ class LogSearch {
 
   follow(address: string): void {
     this.hasSource = true;
-    this.#running.set(address, { storedAt: 0, storedCount: 0, periodicAt: 0 });
+    this.running.set(address, { storedAt: 0, storedCount: 0, periodicAt: 0 });
   }
 
   holdState(address: string): void {
-    const log = this.#running.get(address);
-    if (log !== undefined) log.state ??= this.#engine.selfOf(address).state as AppContainerState;
+    const log = this.running.get(address);
+    if (log === undefined) return;
+    log.state ??= this.#engine.selfOf(address).state as AppContainerState;
+    // A log that is full loses its older half.
+    if (4 * log.state.logBytes > log.state.input.logMaxBytes) this.#readOn(log);
   }
 
   end(address: string): void {
-    const log = this.#running.get(address);
+    const log = this.running.get(address);
     if (log !== undefined) this.#readOn(log);
-    this.#running.delete(address);
+    this.running.delete(address);
   }
 
   add(text: string, at: number): void {
     const isMatch = text.includes(this.#text);
-    if (isMatch) this.#found++;
-    const isLater = at >= (this.#last?.at ?? 0);
-    if (isMatch ? isLater || this.#found === 1 : isLater && this.#found === 0) this.#last = { text, at };
+    if (isMatch) this.found++;
+    const isLater = at >= (this.last?.at ?? 0);
+    if (isMatch ? isLater || this.found === 1 : isLater && this.found === 0) this.last = { text, at };
   }
 
   read(): FoundLines {
-    for (const log of this.#running.values()) this.#readOn(log);
-    return { found: this.#found, last: this.#last?.text, hasSource: this.hasSource };
+    for (const log of this.running.values()) this.#readOn(log);
+    return { found: this.found, last: this.last?.text, hasSource: this.hasSource };
   }
 
   #readOn(log: FollowedLog): void {

@@ -189,6 +189,7 @@ export class ActivityObserver implements RunObserver {
       if (otherAddon !== observed) this.#handlePeerMessage(observed, otherAddon.process, message, address);
       return;
     }
+    if (message.type === 'port.listen' && observed.process.hasRealImage) observed.process.listensFromMs ??= this.#nowMs;
     if (message.body === observed.written) return;
     const what = describeEvent(message);
     if (what === undefined) return;

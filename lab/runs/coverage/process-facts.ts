@@ -33,6 +33,7 @@ export function containerAt(
     pod: { labels, isRestarted: pod.spec.restartPolicy !== 'Never', hasReadinessProbe: 'readinessProbe' in spec },
     claims: ownClaimsOf(pod),
     ...(workload.node !== undefined && { lacksPings: true }),
+    ...(workload.linux !== undefined && { hasRealImage: true }),
     runs: clients
       ? 'clients'
       : unchangedProgramOf(workload)

@@ -18,6 +18,9 @@ export interface UserProcess {
   readonly runs?: 'unchanged' | 'typescript' | 'clients' | undefined;
   /** Whether its clients of the API send no pings, as those for Node.js. */
   readonly lacksPings?: boolean;
+  /** Whether it runs a real image, and when that first opened a port: a database has then prepared its files. */
+  readonly hasRealImage?: boolean;
+  listensFromMs?: number;
   /** When it first started and last ended, in ms since the start. */
   readonly fromMs: number;
   untilMs: number;

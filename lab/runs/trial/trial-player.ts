@@ -41,6 +41,8 @@ export class TrialPlayer {
   }
 
   #use(checkpoint: Checkpoint): void {
-    this.#checkpoints = [checkpoint, ...this.#checkpoints.filter((one) => one !== checkpoint)].slice(0, keptBeginnings);
+    const all = [checkpoint, ...this.#checkpoints.filter((one) => one !== checkpoint)];
+    for (const forgotten of all.splice(keptBeginnings)) forgotten.release();
+    this.#checkpoints = all;
   }
 }

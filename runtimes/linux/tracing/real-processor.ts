@@ -10,7 +10,7 @@ import { firstProcess } from './first-process.ts';
 import { copyThreads, killThreads } from './frozen-processes.ts';
 import { getWord, pathOfDescriptor, setWord } from './own-calls.ts';
 import { RealMemory, type ThreadContext } from './real-memory.ts';
-import { releaseSavedFiles, SharedFiles } from './shared-files.ts';
+import { releaseSavedFiles, type SavedFiles, SharedFiles } from './shared-files.ts';
 import { popFrame, pushFrame } from './signal-frames.ts';
 import { elfMachine, vdsoAt } from './stub.ts';
 import { runThread } from './thread-turns.ts';
@@ -230,18 +230,27 @@ export class RealProcessor extends SavesItself implements Processor {
   save(): SavedObject {
     const frozen = copyThreads(this.#threads);
     const files = this.#shared.save();
-    return {
-      restore: () => {
-        this.release();
-        this.#shared.restore(files);
-        for (const [id, { memory, registers, vectors }] of copyThreads(frozen))
-          this.#add(id, memory, registers, vectors);
-        this.#bytesAtMost = Number.POSITIVE_INFINITY;
-      },
-      release() {
-        killThreads(frozen);
-        releaseSavedFiles(files);
-      },
+    const release = releaseOnce(frozen, files);
+    const restore = () => {
+      this.release();
+      this.#shared.restore(files);
+      for (const [id, { memory, registers, vectors }] of copyThreads(frozen)) this.#add(id, memory, registers, vectors);
+      this.#bytesAtMost = Number.POSITIVE_INFINITY;
     };
+    forgotten.register(restore, release);
+    return { restore, release };
   }
+}
+
+/** Frees the checkpoints that nobody has released. */
+const forgotten = new FinalizationRegistry((release: () => void) => release());
+
+function releaseOnce(frozen: ReadonlyMap<number, ThreadContext>, files: SavedFiles): () => void {
+  let isReleased = false;
+  return () => {
+    if (isReleased) return;
+    isReleased = true;
+    killThreads(frozen);
+    releaseSavedFiles(files);
+  };
 }

@@ -15,6 +15,7 @@ import { describeLeftOut, findUnfinished } from './gate/left-out.ts';
 import { keepSeconds, readLongTests } from './gate/long-tests.ts';
 import { planTier } from './gate/plan.ts';
 import { stopVitest } from './gate/process-tree.ts';
+import { imagePackages } from './linux/images/image-packages.ts';
 import { draw, sampleSeed } from './sample.ts';
 
 /** The soak needs half a core, and one minute more than this. */
@@ -100,6 +101,20 @@ const programs = [
   { needs: 'docker-compose', asks: ['docker-compose', 'version'], from: 'Debian has it under that name' },
   { needs: 'openssl', asks: ['openssl', 'version'], from: 'Debian has it under that name' },
   { needs: 'go', asks: ['go', 'version'], from: 'https://go.dev/dl has it' },
+  {
+    needs: 'way to trace programs',
+    asks: [
+      process.execPath,
+      '--eval',
+      "import('./test/linux/images/has-images.ts').then((m) => process.exit(+!m.canTrace))",
+    ],
+    from: 'that needs Linux on x86-64, and the right to use ptrace',
+  },
+  {
+    needs: 'set of servers for real images',
+    asks: ['dpkg-query', '--status', ...imagePackages],
+    from: `Debian has them as ${imagePackages.join(', ')}`,
+  },
   { needs: 'chromium', asks: ['chromium', '--version'], from: 'Debian has it under that name' },
   { needs: 'firefox-esr', asks: ['firefox-esr', '--version'], from: 'Debian has it under that name' },
   { needs: 'systemd-analyze', asks: ['systemd-analyze', '--version'], from: 'Debian has it as systemd' },

@@ -106,6 +106,7 @@ export function findAddonModule(
  * @throws InputError if the file is gone or has changed; its code is not run then
  */
 export function addonsOfModule(module: AddonModule): readonly Addon[] {
+  if (module.isImageSource) return [];
   const language = languageOf(module);
   if (language !== undefined) return [runtimes[language].addonOf(module)];
   const { hash } = module;

@@ -5,7 +5,9 @@ import { digestOfBytes } from '../chunks.ts';
 import type { ImageConfig } from '../stored-image.ts';
 
 /** The entries of a tar file by their paths: a file's content, or a header. A path with a final slash is a directory. */
-export type TarContent = Readonly<Record<string, string | Uint8Array | (Partial<WriteEntryData> & { body?: string })>>;
+export type TarContent = Readonly<
+  Record<string, string | Uint8Array | (Partial<WriteEntryData> & { body?: string | Uint8Array })>
+>;
 
 export interface TestImage {
   readonly name?: string;

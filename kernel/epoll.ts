@@ -14,7 +14,7 @@ import { readWrite } from './files/open-flags.ts';
 import { eventsOf, isLog, type OpenFile } from './open-files.ts';
 
 /** What a program asks for. */
-export type Watch = Pick<Interest, 'events' | 'isEdge' | 'isOnce' | 'tag'>;
+export type Watch = Pick<Interest, 'events' | 'isEdge' | 'isOnce' | 'isExclusive' | 'tag'>;
 
 export function makeEpoll(): Epoll {
   return { kind: 'epoll', ...newDescription(readWrite), watched: new Set(), pending: new Set() };
@@ -36,6 +36,7 @@ export function addInterest(waits: WaitState, epoll: Epoll, fd: number, file: Op
 
 export function changeInterest(waits: WaitState, epoll: Epoll, fd: number, file: OpenFile, watch: Watch): void {
   const interest = findInterest(epoll, fd, file) ?? fail('No such file or directory');
+  if (interest.isExclusive) fail('Invalid argument');
   arm(waits, Object.assign(interest, watch));
 }
 

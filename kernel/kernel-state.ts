@@ -6,12 +6,15 @@ import { initialWaits, settle, type WaitState, wake } from './calls/waits.ts';
 import { makeTable } from './descriptors.ts';
 import { standardStreams } from './files/disk-files.ts';
 import { type FileMapping, type FileState, initialFiles } from './files/file-state.ts';
+import type { Pipe } from './pipes.ts';
 import { initialNetwork, type NetworkState } from './sockets/sockets.ts';
 
 export interface KernelState {
   /** The first process. Only a Linux program has others. */
   readonly process: Caller;
   readonly files: FileState;
+  /** The named pipes that have been opened, by the numbers of their inodes. */
+  readonly namedPipes: Map<number, Pipe>;
   readonly network: NetworkState;
   readonly waits: WaitState;
   /** The `Memory` of its runtime keeps them. */
@@ -20,10 +23,11 @@ export interface KernelState {
 
 /** Returns the state of a process that has only its three standard streams. */
 export function initialKernel(directory = '/'): KernelState {
-  const files = initialFiles();
+  const waits = initialWaits();
+  const files = initialFiles(waits);
   const descriptors = makeTable(standardStreams(files));
   const process = { pid: 1, descriptors, directory, umask: 0o022, user: undefined };
-  return { process, files, network: initialNetwork(), waits: initialWaits(), mappings: [] };
+  return { process, files, namedPipes: new Map(), network: initialNetwork(), waits, mappings: [] };
 }
 
 /** Wakes the threads whose sync has ended. */

@@ -12,19 +12,24 @@ import { releaseLocks, reportLocks } from './files/file-locks.ts';
 import type { DiskFile } from './files/file-state.ts';
 import { missing } from './files/file-system.ts';
 import { FileTree } from './files/file-tree.ts';
+import { closeInotify } from './files/file-watches.ts';
 import { LimitError } from './files/limits.ts';
+import { openFlags } from './files/open-flags.ts';
 import type { ProcessUser } from './files/users.ts';
 import type { Host } from './host.ts';
 import type { KernelState } from './kernel-state.ts';
 import type { OpenFile } from './open-files.ts';
 import { closePipe } from './pipes.ts';
-import type { Network } from './sockets/sockets.ts';
+import type { Network, PeerCredentials } from './sockets/sockets.ts';
 import { closeTcp } from './sockets/tcp.ts';
 import { closeUdp } from './sockets/udp.ts';
 import { closeUnix } from './sockets/unix.ts';
 
 /** `AT_FDCWD`. */
 export const workingDirectory = -100;
+
+/** `PATH_MAX`, with the zero at its end. */
+const pathBytesMax = 4096;
 
 export class Kernel {
   readonly host: Host;
@@ -97,6 +102,12 @@ export class Kernel {
     return this.process.user ?? this.host.user;
   }
 
+  /** What the other end of a Unix socket learns of the present process. */
+  get credentials(): PeerCredentials {
+    const { uid, gid } = this.user;
+    return { pid: this.process.pid, uid, gid };
+  }
+
   /** Returns the result or the negated error of a woken thread whose call need not be made again. */
   takeResult(thread: number): number | undefined {
     const { waits } = this.state;
@@ -125,6 +136,12 @@ export class Kernel {
 
   /** Returns the file of a descriptor. A call that has waited on one goes on with that. @throws CallFailure */
   fileAt(fd: number): OpenFile {
+    const file = this.placeAt(fd);
+    return file.flags & openFlags.path ? fail('Bad file descriptor') : file;
+  }
+
+  /** Returns the file of a descriptor, for the calls that also take one that was opened with `O_PATH`. */
+  placeAt(fd: number): OpenFile {
     const wait = this.resumed?.wait;
     const held = wait?.for === 'readiness' ? (wait.held as OpenFile | undefined) : undefined;
     const file = held ?? descriptorAt(this.process.descriptors, fd).file;
@@ -158,16 +175,20 @@ export class Kernel {
     else if (file.kind === 'tcp') closeTcp(this.network, file);
     else if (file.kind === 'udp') closeUdp(this.network, file);
     else if (file.kind === 'unix') closeUnix(this.network, file);
+    else if (file.kind === 'inotify') closeInotify(this.state.files, file);
     else if (file.kind === 'pipe') closePipe(this.state.waits, file);
     else if (file.kind === 'epoll') for (const interest of file.watched) dropInterest(interest);
+    for (const passed of this.state.network.undelivered.splice(0)) this.release(passed as OpenFile);
   }
 
   /** Returns the absolute path of a name, which may be relative to an open directory. @throws CallFailure */
   resolve(fd: number, name: string): string {
     if (name === '') fail(missing);
     const isOpen = !name.startsWith('/') && (fd | 0) !== workingDirectory;
-    const inode = isOpen ? this.diskFileAt(fd, 'Not a directory').inode : undefined;
-    if (inode !== undefined && inode.status.type !== 'directory') fail('Not a directory');
+    if (name.length >= pathBytesMax) fail('File name too long');
+    const file = isOpen ? this.placeAt(fd) : undefined;
+    const inode = file?.kind === 'disk' ? file.inode : undefined;
+    if (isOpen && inode?.status.type !== 'directory') fail('Not a directory');
     if (inode?.isLinked === false) fail(missing);
     const path = name.startsWith('/') ? name : `${inode?.path ?? this.process.directory}/${name}`;
     return path.replace(/\/(\.?\/)+/g, '/');
@@ -194,8 +215,7 @@ export class Kernel {
     const { files } = this.state;
     const isKilled = this.isKilled();
     this.#tree?.finish(this.#syncing);
-    const hasOtherNames =
-      files.locks.length > 0 && this.#tree?.changes.some((one) => one.do === 'rename' || one.do === 'put');
+    const hasOtherNames = files.locks.length > 0 && this.#tree?.changes.some((one) => 'to' in one || one.do === 'put');
     if (files.hasOtherLocks || hasOtherNames) reportLocks(this.tree);
     return isKilled;
   }

@@ -4,6 +4,7 @@
  */
 
 import type { FileSystem } from '../../kernel/files/file-system.ts';
+import type { DnsQuery } from '../../kernel/sockets/dns.ts';
 import type { RequestOptions, Self, StreamKey } from '../../protocol/actor.ts';
 import type { ContainerProgram } from '../../protocol/container-program.ts';
 import type { FileChange } from '../../protocol/files/changes.ts';
@@ -130,7 +131,8 @@ export type MessageNote =
   | { readonly exchange: number }
   | { readonly locker: number }
   | { readonly ping: string }
-  | { readonly watch: number };
+  | { readonly watch: number }
+  | { readonly dns: DnsQuery };
 
 /** The replies and streams of a program that is a client of the API itself, besides those of `callApi`. */
 export type ApiClientMessage =
@@ -148,6 +150,8 @@ export type ApiClientMessage =
 export interface StreamCalls {
   /** Makes the sockets of an open port streams. */
   serve(port: number): void;
+  /** Gives an open port of the program another address. */
+  move(port: number, protocol: ListenProtocol, ip: string): void;
   /** Takes room in the send buffer for a `write`, and returns how much. After 0, `onWritable` says when there is some. */
   reserve(socket: Socket, bytes: number): number;
   write(socket: Socket, text: string, bytes: number): void;

@@ -9,6 +9,13 @@ export const alwaysReported = pollEvents.error | pollEvents.hangUp;
 /** A change of state, which concerns everybody who watches. */
 export const anyEvent = -1;
 
+/** What `fchmod` and `fchown` have set for a pipe or a socket. */
+export interface SetAccess {
+  readonly mode?: number;
+  readonly uid?: number;
+  readonly gid?: number;
+}
+
 /** An open file description, as POSIX calls it. Descriptors that are copies of each other share one. */
 export interface Description extends Waitable {
   /** The access mode and the status flags of `open`. */
@@ -16,6 +23,9 @@ export interface Description extends Waitable {
   /** How many descriptors and waiting calls have it. */
   references: number;
   readonly interests: Set<Interest>;
+  access?: SetAccess;
+  /** Who gets SIGIO if it has `O_ASYNC`, and whether a write has found no room since the last one. */
+  owner?: { readonly pid: number; awaitsRoom: boolean };
 }
 
 export interface Epoll extends Description {
@@ -34,9 +44,15 @@ export interface Interest {
   events: number;
   isEdge: boolean;
   isOnce: boolean;
+  /** `EPOLLEXCLUSIVE`, which lets the kernel wake only one of several epolls. This one wakes all, as Linux may. */
+  readonly isExclusive?: boolean;
   /** The two halves of what the program gets with each event. */
   tag: readonly [low: number, high: number];
 }
+
+/** `O_ASYNC` */
+export const signalsInputFlag = 0x2000;
+const sigio = 29;
 
 export function newDescription(flags: number): Description {
   return { flags, references: 0, waiters: new Set(), interests: new Set() };
@@ -46,6 +62,11 @@ export function newDescription(flags: number): Description {
 export function announce(waits: WaitState, file: Description, events: number): void {
   for (const thread of file.waiters) wake(waits, thread);
   for (const interest of file.interests) if (interest.events & events) markPending(waits, interest);
+  const { owner } = file;
+  if (owner === undefined || !(file.flags & signalsInputFlag) || events === 0) return;
+  if (events === pollEvents.out && !owner.awaitsRoom) return;
+  owner.awaitsRoom &&= !(events & pollEvents.out);
+  waits.signals.push({ pid: owner.pid, signal: sigio });
 }
 
 export function markPending(waits: WaitState, interest: Interest): void {

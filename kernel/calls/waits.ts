@@ -65,10 +65,12 @@ export interface WaitState {
   readonly sleepers: Map<number, Sleeper>;
   /** The threads that can go on, in their order. The runtime takes them from here. */
   readonly woken: number[];
+  /** The signals that files have raised, each for a process, or for a group whose ID is negated. */
+  readonly signals: { readonly pid: number; readonly signal: number }[];
 }
 
 export function initialWaits(): WaitState {
-  return { sleepers: new Map(), woken: [] };
+  return { sleepers: new Map(), woken: [], signals: [] };
 }
 
 /** Begins the wait of a thread. */

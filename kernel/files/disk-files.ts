@@ -2,7 +2,7 @@
 
 import type { FileChange } from '../../protocol/files/changes.ts';
 import type { ByteRange } from '../../protocol/files/file-content.ts';
-import { bytesWithBlocks, emptyFile } from '../../protocol/files/pages.ts';
+import { bytesWithBlocks, emptyFile, nextPlaceOf } from '../../protocol/files/pages.ts';
 import { check, fail, refuse } from '../calls/errors.ts';
 import { newDescription } from '../calls/readiness.ts';
 import type { Wait } from '../calls/waits.ts';
@@ -10,10 +10,15 @@ import { releaseLocks } from './file-locks.ts';
 import type { DiskFile, FileState, KnownInode } from './file-state.ts';
 import { missing, noSpace } from './file-system.ts';
 import type { FileTree } from './file-tree.ts';
+import { fileEvents, reportEvent } from './file-watches.ts';
+import { namingOf } from './hard-links.ts';
 import { openFlags, readOnly, readWrite, writeOnly } from './open-flags.ts';
 
 /** These only say how to open a file, and it does not keep them. */
-const openingFlags = openFlags.create | openFlags.exclusive | openFlags.truncate | openFlags.closeOnExec;
+const openingFlags =
+  openFlags.create | openFlags.exclusive | openFlags.truncate | openFlags.noTerminal | openFlags.closeOnExec;
+/** The only ones that count beside `O_PATH`. */
+const pathFlags = openFlags.path | openFlags.directory | openFlags.noFollow;
 
 /** Who hears of writes. */
 export interface WriteListener {
@@ -38,6 +43,14 @@ export function standardStreams(state: FileState): DiskFile[] {
   );
 }
 
+/** Returns where the next data or hole begins. The files of an image have no holes. */
+function placeOf({ status, content }: KnownInode, what: 'data' | 'hole', from: number): number {
+  if (from < 0 || from >= content.size) fail('No such device or address');
+  if (status.source !== undefined) return what === 'data' ? from : content.size;
+  const place = nextPlaceOf(content, what, from);
+  return what === 'data' && place === content.size ? fail('No such device or address') : place;
+}
+
 export class DiskFiles {
   readonly #tree: FileTree;
   readonly #listener: WriteListener;
@@ -47,10 +60,16 @@ export class DiskFiles {
     this.#listener = listener;
   }
 
-  open(path: string, flags: number, mode: number): DiskFile {
+  open(path: string, given: number, mode: number): DiskFile {
     const tree = this.#tree;
+    const flags = given & openFlags.path ? given & pathFlags : given;
     const has = (flag: keyof typeof openFlags) => (flags & openFlags[flag]) !== 0;
-    if (has('temporary')) refuse(tree.host, 'O_TMPFILE', 'Operation not supported');
+    const kept = (flags & ~openingFlags) | openFlags.large;
+    if (has('directory') ? has('create') : has('temporary')) fail('Invalid argument');
+    if (has('temporary'))
+      return has('access')
+        ? openInode(tree.makeUnnamed(path, mode, !has('exclusive')), kept)
+        : fail('Invalid argument');
     const isExclusive = has('create') && has('exclusive');
     const isNew = has('create') && tree.system.find(path, isExclusive || has('noFollow')).inode === undefined;
     if (isNew) tree.make(path, 'file', mode);
@@ -59,12 +78,16 @@ export class DiskFiles {
     const { type } = inode.status;
     const writes = has('access') || has('truncate');
     if (type !== 'directory' && has('directory')) fail('Not a directory');
+    if (has('path')) return openInode(inode, flags);
     if (type === 'link') fail('Too many levels of symbolic links');
-    if (type === 'socket') fail('No such device or address');
+    if (type === 'socket' || inode.path === '/dev/tty') fail('No such device or address');
     if (type === 'directory' && (writes || has('create'))) fail('Is a directory');
     if (!isNew && writes) check(tree.system.accessError(path, 'w'));
     if (!isNew && (flags & openFlags.access) !== writeOnly) check(tree.system.accessError(path, 'r'));
-    const file = openInode(inode, (flags & ~openingFlags) | openFlags.large);
+    if (has('noAccessTime') && !tree.system.owns(inode.status) && !tree.system.can('FOWNER'))
+      fail('Operation not permitted');
+    const file = openInode(inode, kept);
+    reportEvent(tree.state, inode, fileEvents.opened);
     file.hasEmptied = !isNew && type === 'file' && has('truncate');
     if (file.hasEmptied) this.resize(inode, 0);
     return file;
@@ -74,6 +97,9 @@ export class DiskFiles {
   release(file: DiskFile): void {
     if (file.hasEmptied && file.inode.isLinked) this.#tree.flush(file.inode, file.inode.path);
     releaseLocks(this.#tree.state, file, file);
+    if (file.flags & openFlags.path) return;
+    const event = file.flags & openFlags.access ? fileEvents.closedAfterWrite : fileEvents.closed;
+    reportEvent(this.#tree.state, file.inode, event);
   }
 
   /** Reads at a place, or else at the file's position. Returns the number of bytes. */
@@ -82,22 +108,27 @@ export class DiskFiles {
     const { host } = this.#tree;
     if ((file.flags & openFlags.access) === writeOnly) fail('Bad file descriptor');
     if (status.type === 'directory') fail('Is a directory');
+    if (status.type === 'pipe') refuse(host, 'a named pipe', 'Invalid argument');
     if (status.type === 'device') {
       if (!/(zero|full|random)$/.test(path)) return 0;
-      into.set(into.map(() => (path.endsWith('random') ? host.random() * 256 : 0)));
+      if (path.endsWith('random')) for (let i = 0; i < into.length; i++) into[i] = host.random() * 256;
+      else into.fill(0);
       return into.length;
     }
     if (this.#tree.mountOf(path).volume !== undefined) this.#tree.noteRead(path);
     const count = Math.max(0, Math.min(into.length, content.size - (at ?? file.position)));
     this.#tree.readContent(file.inode, at ?? file.position, into.subarray(0, count));
     if (at === undefined) file.position += count;
+    if (count > 0) reportEvent(this.#tree.state, file.inode, fileEvents.read);
     return count;
   }
 
   /** Writes at a place, or else at the file's position. Returns the number of bytes, which may wait for a sync. */
-  write(file: DiskFile, bytes: Buffer, at?: number): number | Wait {
-    const { inode, flags } = file;
+  write(file: DiskFile, bytes: Buffer, at?: number, addedFlags = 0): number | Wait {
+    const { inode } = file;
+    const flags = file.flags | addedFlags;
     if ((flags & openFlags.access) === readOnly) fail('Bad file descriptor');
+    if (inode.status.type === 'pipe') refuse(this.#tree.host, 'a named pipe', 'Invalid argument');
     if (inode.path === '/dev/full') fail(noSpace);
     if (inode.path === '/dev/stdout') this.#listener.print('stdout', bytes);
     else if (inode.path === '/dev/stderr') this.#listener.print('stderr', bytes);
@@ -127,18 +158,27 @@ export class DiskFiles {
     this.#listener.onEdited?.(inode);
   }
 
-  /** Gives blocks to a part of a file, and makes the file that long unless `keepsSize`. */
-  allocate({ inode, flags }: DiskFile, range: ByteRange, keepsSize: boolean): void {
+  /** Gives blocks to a part of a file, takes them away, or both. It makes the file that long unless `keepsSize`. */
+  allocate({ inode, flags }: DiskFile, range: ByteRange, how: 'allocate' | 'punch' | 'zero', keepsSize: boolean): void {
     if (range.start < 0 || range.end <= range.start) fail('Invalid argument');
     if ((flags & openFlags.access) === readOnly) fail('Bad file descriptor');
     if (inode.status.type !== 'file') fail('No such device');
+    if (how !== 'allocate') {
+      this.#tree.edit(inode, { do: 'punch', range });
+      this.#listener.onEdited?.(inode);
+    }
+    if (how === 'punch') return;
     if (this.#roomIn(inode, range) < range.end - range.start) fail(noSpace);
     this.#tree.edit(inode, { do: 'allocate', range });
     if (!keepsSize && range.end > inode.content.size) this.resize(inode, range.end);
   }
 
   seek(file: DiskFile, offset: number, whence: number): number {
-    if (whence === 3 || whence === 4) refuse(this.#tree.host, 'seeking data or holes', 'Invalid argument');
+    const { path, status } = file.inode;
+    if (status.type === 'device') return /^\/dev\/std(out|err)$/.test(path) ? fail('Illegal seek') : 0;
+    // SEEK_DATA and SEEK_HOLE
+    if (whence === 3 || whence === 4)
+      return this.seek(file, placeOf(file.inode, whence === 3 ? 'data' : 'hole', offset), 0);
     const base = [0, file.position, file.inode.content.size][whence];
     if (base === undefined || base + offset < 0) fail('Invalid argument');
     file.position = base + offset;
@@ -149,9 +189,12 @@ export class DiskFiles {
   sync(inode: KnownInode, range?: ByteRange, result = 0): number | Wait {
     if (inode.status.type === 'device') fail('Invalid argument');
     // A file without a name has no data to save, but the sync saves its removal.
-    const path = inode.isLinked ? inode.path : this.#tree.mountOf(inode.path).path;
+    const naming = inode.isLinked ? namingOf(inode) : { path: this.#tree.mountOf(inode.path).path };
     inode.isAllocated ||= range === undefined;
-    return this.#beginSyncs([range === undefined ? { do: 'sync', path } : { do: 'sync', path, range }], result);
+    return this.#beginSyncs(
+      [range === undefined ? { do: 'sync', ...naming } : { do: 'sync', ...naming, range }],
+      result,
+    );
   }
 
   /** Begins a sync of the file systems that have some paths. */

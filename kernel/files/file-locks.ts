@@ -2,7 +2,7 @@
 
 import { excludes, type NamedLock } from '../../protocol/files/locks.ts';
 import { isFolder, isInCloud } from '../../protocol/messages/volume-files.ts';
-import { wouldBlock } from '../calls/errors.ts';
+import { fail, wouldBlock } from '../calls/errors.ts';
 import { type CallOutcome, settle, type WaitState, wake } from '../calls/waits.ts';
 import type { FileHost } from './file-host.ts';
 import type { DiskFile, FileState, HeldLock } from './file-state.ts';
@@ -14,7 +14,7 @@ interface Locks {
   readonly state: FileState;
 }
 
-/** A thread that waits for a lock asks again after this time. */
+/** A thread that waits for the lock of another container asks again after this time. */
 const retryMs = 50;
 
 /** Returns a lock of the process that is in the way of another. */
@@ -28,7 +28,10 @@ export function takeLock(locks: Locks, thread: number, lock: HeldLock, mayWait: 
   // flock gives up the old lock before it tries the new one.
   if (findConflict(state, lock) !== undefined) {
     if (lock.kind === 'flock') unlock(state, lock);
-    return mayWait ? { for: 'lock', untilMs: host.monotonic() + retryMs } : wouldBlock;
+    if (!mayWait) return wouldBlock;
+    if (isDeadlock(state, lock)) fail('Resource deadlock avoided');
+    state.blocked.set(thread, lock);
+    return { for: 'readiness', files: [state.lockQueue], untilMs: Number.POSITIVE_INFINITY };
   }
   const [named] = nameLock(host, lock);
   if (named === undefined) {
@@ -42,11 +45,30 @@ export function takeLock(locks: Locks, thread: number, lock: HeldLock, mayWait: 
   return { for: 'lock', untilMs: Number.POSITIVE_INFINITY };
 }
 
+/** Returns whether the owners that a process would wait for wait for it. As on Linux, only ten steps are followed. */
+function isDeadlock(state: FileState, lock: HeldLock): boolean {
+  const waiting = [...state.lockQueue.waiters].flatMap((thread) => state.blocked.get(thread) ?? []);
+  let wanted: HeldLock | undefined = lock;
+  for (let i = 0; i < 10 && typeof wanted?.owner === 'number'; i++) {
+    const owner: HeldLock['owner'] | undefined = findConflict(state, wanted)?.owner;
+    if (owner === lock.owner) return true;
+    wanted = waiting.find((one) => one.owner === owner);
+  }
+  return false;
+}
+
+/** Lets all who wait for a lock try again. */
+function wakeBlocked({ waits, lockQueue, blocked }: FileState): void {
+  for (const thread of lockQueue.waiters) wake(waits, thread);
+  blocked.clear();
+}
+
 /** Handles the node's answer. Who gets a lock also gets what its last owner has written. */
 export function handleLockReply({ host, state }: Locks, waits: WaitState, thread: number, isGranted: boolean): void {
   const wanted = state.wanted.get(thread);
   if (wanted === undefined) return;
   state.wanted.delete(thread);
+  wakeBlocked(state);
   state.hasOtherLocks = true;
   if (!isGranted && wanted.lock.kind === 'flock') unlock(state, wanted.lock);
   if (isGranted) {
@@ -104,6 +126,7 @@ function replaceLocks(state: FileState, range: HeldLock, added: readonly HeldLoc
   const isCovered = (one: HeldLock) =>
     isOwn(one) && joined.some(({ start, end }) => start <= one.start && one.end <= end);
   state.locks = [...rest.filter((one) => !isCovered(one)), ...joined];
+  wakeBlocked(state);
 }
 
 /** Returns a lock as the node knows it, or none if no other container can see its file. */

@@ -3,6 +3,7 @@
 import type { PagedFile } from '../../protocol/files/file-content.ts';
 import type { FileLock } from '../../protocol/files/locks.ts';
 import type { Description } from '../calls/readiness.ts';
+import type { Waitable, WaitState } from '../calls/waits.ts';
 import type { Inode } from './inodes.ts';
 import type { ProcessUser } from './users.ts';
 
@@ -12,6 +13,13 @@ export interface KnownInode {
   path: string;
   /** Whether the path leads to it. Otherwise it lives on only here, for those who have it open. */
   isLinked: boolean;
+  /** The other paths that lead to it, and the `linkage` for which they were collected. */
+  otherPaths?: readonly string[] | undefined;
+  linkage?: string | undefined;
+  /** Whether it is what a file of the kubelet or the kernel had when it was opened. That still has its name. */
+  readonly isCopy?: boolean;
+  /** Whether it was made without a name, and may get one. */
+  isLinkable?: boolean;
   status: Inode;
   content: PagedFile;
   /** The text that `content` was made from, if the file is stored as one. */
@@ -39,6 +47,30 @@ export interface HeldLock extends FileLock {
   readonly owner: DiskFile | number;
 }
 
+export interface QueuedEvent {
+  readonly watch: number;
+  readonly mask: number;
+  readonly cookie: number;
+  readonly name: string;
+}
+
+export interface Inotify extends Description {
+  readonly kind: 'inotify';
+  readonly watches: Map<number, FileWatch>;
+  watchCount: number;
+  readonly queue: QueuedEvent[];
+}
+
+export interface FileWatch {
+  readonly inotify: Inotify;
+  readonly number: number;
+  /** The number of its inode, and where that was when the watch began. */
+  readonly inode: number;
+  readonly path: string;
+  mask: number;
+  isOnce: boolean;
+}
+
 /** A part of a process's memory from `mmap`. */
 export interface FileMapping {
   /** What the program has got. */
@@ -54,28 +86,43 @@ export interface FileCaller {
   umask: number;
   /** Undefined while it is the container's user. */
   user: ProcessUser | undefined;
+  /** Whom `access` asks for, if the real IDs are not the effective ones. */
+  realUser?: ProcessUser | undefined;
 }
 
 export interface FileState {
+  /** Those of the kernel. */
+  readonly waits: WaitState;
   /** The inodes that the process has met, by their paths. */
   readonly inodes: Map<string, KnownInode>;
   inodeCount: number;
   locks: HeldLock[];
+  /** On this, threads wait for the locks of other owners in the container. `blocked` has what each has last waited for. */
+  readonly lockQueue: Waitable;
+  readonly blocked: Map<number, HeldLock>;
   /** Whether they have changed since the node was told. */
   hasOtherLocks: boolean;
   /** The locks that threads have asked the node for. */
   readonly wanted: Map<number, { readonly lock: HeldLock; readonly waits: boolean }>;
+  /** The watches of inotify, by the numbers of their inodes, and how many renames they have reported. */
+  readonly watches: Map<number, Set<FileWatch>>;
+  renameCount: number;
   /** The numbers of the errors with which the disk has failed its calls. */
   readonly diskErrors: Set<number>;
   /** The files of volumes that it has read, by their paths, with how long it had run at the time. */
   readonly reads: Map<string, { readonly firstMs: number; lastMs: number }>;
 }
 
-export function initialFiles(): FileState {
+export function initialFiles(waits: WaitState): FileState {
   return {
+    waits,
     inodes: new Map(),
     inodeCount: 0,
     locks: [],
+    lockQueue: { waiters: new Set() },
+    blocked: new Map(),
+    watches: new Map(),
+    renameCount: 0,
     hasOtherLocks: false,
     wanted: new Map(),
     diskErrors: new Set(),

@@ -18,6 +18,9 @@ export interface InodeStatus {
   /** Of 512 bytes. */
   readonly blocks: number;
   readonly modifiedMs: number;
+  readonly accessedMs?: number;
+  /** Which device it is, if it is one. */
+  readonly deviceNumber?: number;
 }
 
 /** The types of directory entries. */
@@ -31,8 +34,20 @@ const magicNumbers: Readonly<Record<string, number>> = {
   overlay: 0x794c_7630,
 };
 
-export function statusOf(tree: FileTree, { number, path, isLinked, status, content }: KnownInode): InodeStatus {
-  const { uid, gid, modifiedMs } = status;
+/** The major number of a device is above the eight bits of its minor one. */
+const deviceNumbers: Readonly<Record<string, number>> = {
+  '/dev/null': 0x103,
+  '/dev/zero': 0x105,
+  '/dev/full': 0x107,
+  '/dev/random': 0x108,
+  '/dev/urandom': 0x109,
+  '/dev/tty': 0x500,
+};
+
+/** As on overlayfs, a directory has one link, which tells programs not to count on it. */
+export function statusOf(tree: FileTree, inode: KnownInode): InodeStatus {
+  const { number, path, isLinked, isCopy, otherPaths = [], status, content } = inode;
+  const { uid, gid, modifiedMs, accessedMs = modifiedMs } = status;
   const mount = tree.mountOf(path);
   // Loggers take a device for a terminal.
   const type = /^\/dev\/std(out|err)$/.test(path) ? 'pipe' : status.type;
@@ -40,12 +55,14 @@ export function statusOf(tree: FileTree, { number, path, isLinked, status, conte
     device: 1 + mountPointsOf(tree.host.config).indexOf(mount),
     number,
     mode: (fileTypes[type] << 12) | status.mode,
-    links: Number(isLinked || mount.isReadOnly),
+    links: Number(isLinked || isCopy || status.type === 'device') + otherPaths.length || 0,
     uid,
     gid,
     size: type === 'file' ? content.size : status.size,
     blocks: 8 * Math.ceil((status.source === undefined ? content.storedBytes : content.size) / pageBytes),
     modifiedMs,
+    accessedMs,
+    deviceNumber: deviceNumbers[path] ?? 0,
   };
 }
 
@@ -59,7 +76,7 @@ export function spaceOf(tree: FileTree, { path }: KnownInode): readonly [type: n
 }
 
 /** @throws CallFailure unless the user has the permissions of a mode */
-export function checkAccess(tree: FileTree, { path }: KnownInode, mode: number): void {
+export function checkAccess(tree: FileTree, { path, status }: KnownInode, mode: number): void {
   for (const [i, access] of (['x', 'w', 'r'] as const).entries())
-    if (mode & (1 << i)) check(tree.system.accessError(path, access));
+    if (mode & (1 << i)) check(tree.system.denialOf({ path, inode: status }, access));
 }

@@ -1,5 +1,6 @@
 /** The system calls for files: they follow links, and check permissions and read-only mounts as Linux does. */
 
+import { encodeBytes } from '../../protocol/byte-text.ts';
 import {
   appendContent,
   type FileContent,
@@ -14,7 +15,6 @@ import { copyFromImage, type MountedImage, stepFrom } from './image-files.ts';
 import { isSystemImage } from './image-users.ts';
 import {
   type FileError,
-  type FileStore,
   formatAttributes,
   type Inode,
   inodeAt,
@@ -24,20 +24,11 @@ import {
   stickyBit,
 } from './inodes.ts';
 import { isInMemory, joinPath, type MountPoint, mountAt, parentOf } from './mounts.ts';
-import { type ContainerUser, containerUser, type ProcessUser } from './users.ts';
-
-/** Where a path leads. */
-interface Found {
-  /** The path without links. */
-  readonly path: string;
-  readonly inode?: Inode | undefined;
-  readonly error?: FileError;
-  /** If nothing is there: the last directory that exists on the way, and the names after it. */
-  readonly parent?: { readonly path: string; readonly inode: Inode; readonly names: readonly string[] };
-}
+import { type FileAccess, FilePermissions, type FoundPath } from './permissions.ts';
 
 const linksMax = 40;
-const accessBits = { r: 4, w: 2, x: 1 } as const;
+/** NAME_MAX */
+const nameBytesMax = 255;
 export const missing = 'No such file or directory';
 const denied = 'Permission denied';
 const notPermitted = 'Operation not permitted';
@@ -47,10 +38,7 @@ export const noSpace = 'No space left on device';
 const systemDirectory = /^\/(s?bin|boot|dev|etc|home|lib|lib64|media|mnt|opt|proc|run|srv|sys|usr|var)(\/|$)/;
 
 /** The files of a container as its user sees them. It has no state that outlasts a step. Paths are absolute. */
-export class FileSystem {
-  readonly store: FileStore;
-  /** What the calls have assumed since somebody emptied this list. */
-  readonly assumed: string[] = [];
+export class FileSystem extends FilePermissions {
   /** Whether a file has had no room, so that only its size is kept. */
   hasLostContent = false;
   /** Whether a result has depended on a volume, which other containers may change. */
@@ -59,21 +47,11 @@ export class FileSystem {
   listedCount = 0;
   /** By how much the calls have made the large files in memory grow. */
   addedMemoryBytes = 0;
-  /** Returns the user of the present call, if that is not the container's. */
-  userOf: (() => ProcessUser | undefined) | undefined;
   /** The directories that paths have led through, if the store is exclusive. */
   #directories: Map<string, Inode> | undefined;
 
-  constructor(store: FileStore) {
-    this.store = store;
-  }
-
-  get user(): ProcessUser & Partial<ContainerUser> {
-    return this.userOf?.() ?? containerUser(this.store.config, this.store.image);
-  }
-
   /** Follows a path. Only a link at its end is not followed, if `isLink`. */
-  find(path: string, isLink = false): Found {
+  find(path: string, isLink = false): FoundPath {
     const found = this.#walk(path, isLink);
     this.hasReadVolumes ||= mountAt(this.store.config, found.path).volume !== undefined;
     return found;
@@ -89,21 +67,21 @@ export class FileSystem {
   }
 
   /** Returns why the user cannot read, write or execute what is at a path. */
-  accessError(path: string, access: keyof typeof accessBits): FileError | undefined {
-    return this.#accessError(this.find(path), access);
+  accessError(path: string, access: FileAccess): FileError | undefined {
+    return this.denialOf(this.find(path), access);
   }
 
   /** Returns the content of a file, or undefined if there is none that the user may read. */
-  read(path: string | Found): string | undefined {
+  read(path: string | FoundPath): string | undefined {
     const found = typeof path === 'string' ? this.find(path) : path;
-    if (found.inode?.type !== 'file' || this.#accessError(found, 'r')) return undefined;
+    if (found.inode?.type !== 'file' || this.denialOf(found, 'r')) return undefined;
     return this.store.readToken?.(found.inode.key ?? found.path) ?? this.#textOf(found);
   }
 
   /** Returns the names in a directory. */
   names(path: string): string[] {
     const found = this.find(path);
-    return found.inode?.type === 'directory' && !this.#accessError(found, 'r') ? this.#names(found.path) : [];
+    return found.inode?.type === 'directory' && !this.denialOf(found, 'r') ? this.#names(found.path) : [];
   }
 
   /** Returns the paths of all files, without the kubelet's links. */
@@ -116,8 +94,9 @@ export class FileSystem {
   write(path: string, text: string, mode: number, isAdded = false): FileError | undefined {
     const found = this.#walk(path);
     const { inode } = found;
-    const error = inode?.type === 'directory' ? 'Is a directory' : inode && this.#accessError(found, 'w');
+    const error = inode?.type === 'directory' ? 'Is a directory' : inode && this.denialOf(found, 'w');
     if (error !== undefined || inode?.type === 'device') return error;
+    this.#noteOneName(found);
     const whole = isAdded && inode ? appendContent(this.#textOf(found) ?? '', text) : text;
     const bytes = sizeOfContent(whole);
     const ownBytes = Math.ceil((inode?.size ?? 0) / pageBytes) * pageBytes;
@@ -131,7 +110,7 @@ export class FileSystem {
     const room = isCounted ? this.#roomFor(found.path) : bytes;
     const content = bytes > room ? zeros(room) : whole;
     const refusal = inode
-      ? this.#store(found.path, { ...inode, modifiedMs: this.store.now() }, content)
+      ? this.#store(found.path, { ...inode, modifiedMs: Math.floor(this.store.now()) }, content)
       : this.#create(found, { type: 'file', mode }, content);
     if (isCounted && refusal === undefined) this.addedMemoryBytes += Math.min(bytes, room) - (inode?.size ?? 0);
     return refusal ?? (bytes > room ? noSpace : undefined);
@@ -164,10 +143,17 @@ export class FileSystem {
     return this.#create(found, target === undefined ? { type: 'directory', mode } : { type: 'link', mode, target });
   }
 
-  /** Makes the name of a Unix socket. */
-  makeSocket(path: string, mode: number): FileError | undefined {
+  /** Makes the name of a pipe or a Unix socket, or an empty file. */
+  makeNode(path: string, type: Inode['type'], mode: number): FileError | undefined {
     const found = this.#walk(path, true);
-    return found.inode === undefined ? this.#create(found, { type: 'socket', mode }) : 'File exists';
+    if (found.inode !== undefined) return 'File exists';
+    if (type === 'file') return this.#create(found, { type, mode }, '');
+    return this.#create(found, { type, mode, maker: this.store.config.name });
+  }
+
+  /** Stores an inode under a name, with the content that it has under another. */
+  copy(from: string, to: string, inode: Inode): void {
+    this.#store(to, inode, this.#contentOf({ path: from, inode }));
   }
 
   /** Removes a file, a link or an empty directory. */
@@ -193,11 +179,23 @@ export class FileSystem {
     return error;
   }
 
-  /** Changes a mode or an owner. */
+  /** Swaps two names in one mount, of which neither is below the other. */
+  exchange(one: string, other: string): FileError | undefined {
+    const error = this.#removalError(this.find(one, true)) ?? this.#removalError(this.find(other, true));
+    if (error !== undefined) return error;
+    const aside = `${one}\0\0`;
+    this.#move(one, aside);
+    this.#move(other, one);
+    this.#move(aside, other);
+    return undefined;
+  }
+
+  /** Changes a mode, an owner or a time. With `isTouch`, the permission to write is enough. */
   change(
     path: string,
-    change: Partial<Pick<Inode, 'mode' | 'uid' | 'gid' | 'isAssumed' | 'modifiedMs'>>,
+    change: Partial<Pick<Inode, 'mode' | 'uid' | 'gid' | 'isAssumed' | 'modifiedMs' | 'accessedMs'>>,
     isLink = false,
+    isTouch = false,
   ): FileError | undefined {
     const found = this.find(path, isLink);
     const { inode } = found;
@@ -205,8 +203,11 @@ export class FileSystem {
     if (mountAt(this.store.config, found.path).isReadOnly) return readOnly;
     const { uid = inode.uid, gid = inode.gid } = change;
     const keepsOwner = uid === inode.uid && (gid === inode.gid || this.user.groups.includes(gid));
-    const isAllowed = (keepsOwner && this.#owns(inode)) || this.#can(change.mode === undefined ? 'CHOWN' : 'FOWNER');
-    if (!isAllowed && !this.#assumes(found.path, inode)) return notPermitted;
+    const capability = (change.uid ?? change.gid) === undefined ? 'FOWNER' : 'CHOWN';
+    const isAllowed = (keepsOwner && this.owns(inode)) || this.can(capability);
+    if (!isAllowed && !(isTouch ? this.permits(found.path, inode, 'w') : this.assumes(found.path, inode)))
+      return isTouch ? denied : notPermitted;
+    this.#noteOneName(found);
     const { isAssumed = inode.isAssumed === true && change.uid === undefined } = change;
     return this.#store(found.path, { ...inode, ...change, isAssumed }, this.#contentOf(found));
   }
@@ -228,7 +229,7 @@ export class FileSystem {
     return image.user !== undefined && config.workload === undefined && isSystemImage(config.image);
   }
 
-  #walk(path: string, isLink = false): Found {
+  #walk(path: string, isLink = false): FoundPath {
     const names = path.split('/');
     let at = '/';
     let inode = this.#inodeAt(at) as Inode;
@@ -237,7 +238,9 @@ export class FileSystem {
       if (name === '' || name === '.') continue;
       const next = stepFrom(this.store.realImage, at, name);
       if (inode.type !== 'directory') return { path: next, error: 'Not a directory' };
-      if (!this.#permits(at, inode, 'x')) return { path: next, error: denied };
+      if (!this.permits(at, inode, 'x')) return { path: next, error: denied };
+      if (3 * name.length > nameBytesMax && encodeBytes(name).length > nameBytesMax)
+        return { path: next, error: 'File name too long' };
       const found = this.#inodeAt(next);
       if (found === undefined) {
         const whole = [next, ...names].join('/');
@@ -275,61 +278,41 @@ export class FileSystem {
     return namesAt(this.store, keys, directory);
   }
 
-  #textOf(found: Found): string | undefined {
+  #textOf(found: FoundPath): string | undefined {
     const content = this.#contentOf(found);
     const text = textOf(content);
     if (text !== content && isSizeOnly(text ?? '')) this.assumed.push(`the content of the large file ${found.path}`);
     return text;
   }
 
-  #contentOf({ path, inode }: Found): FileContent | undefined {
+  #contentOf({ path, inode }: FoundPath): FileContent | undefined {
     if (inode?.type !== 'file') return undefined;
     if (inode.source !== undefined)
       return copyFromImage(this.store.realImage as MountedImage, inode.source, inode.size);
     return this.store.read(inode.key ?? path) ?? mountAt(this.store.config, path).file;
   }
 
-  #can(capability: string): boolean {
-    return this.user.isAssumed || this.user.capabilities.includes(capability);
+  /** Only the kernel of an unchanged program keeps the names of a file alike. */
+  #noteOneName({ path, inode }: FoundPath): void {
+    if (inode?.linkage !== undefined && !this.store.isExclusive) this.assumed.push(`the hard links of ${path}`);
   }
 
-  #owns({ uid }: Inode): boolean {
-    return uid === this.user.uid;
-  }
-
-  /** Returns whether a denial is waived, because the real permissions are not known. */
-  #assumes(path: string, { isAssumed = false }: Inode): boolean {
-    if (isAssumed) this.assumed.push(`the mode of ${path}`);
-    return isAssumed;
-  }
-
-  #permits(path: string, inode: Inode, access: keyof typeof accessBits): boolean {
-    const { mode, gid, type } = inode;
-    const shift = this.#owns(inode) ? 6 : this.user.groups.includes(gid) ? 3 : 0;
-    if ((mode >> shift) & accessBits[access]) return true;
-    const isRun = access === 'x' && type !== 'directory';
-    if (this.#can('DAC_OVERRIDE') && (!isRun || mode & 0o111)) return true;
-    return (access !== 'w' && !isRun && this.#can('DAC_READ_SEARCH')) || this.#assumes(path, inode);
-  }
-
-  #accessError({ path, inode, error }: Found, access: keyof typeof accessBits): FileError | undefined {
-    if (inode === undefined) return error;
-    if (access === 'w' && inode.type !== 'device' && mountAt(this.store.config, path).isReadOnly) return readOnly;
-    return this.#permits(path, inode, access) ? undefined : denied;
-  }
-
-  #removalError({ path, inode, error }: Found): FileError | undefined {
+  #removalError({ path, inode, error }: FoundPath): FileError | undefined {
     if (inode === undefined) return error;
     const parent = this.#walk(parentOf(path));
-    const refusal = this.#accessError(parent, 'w');
+    const refusal = this.denialOf(parent, 'w');
     if (refusal !== undefined || parent.inode === undefined) return refusal;
     if (mountAt(this.store.config, path).path === path) return 'Device or resource busy';
-    const isOthers = !this.#owns(inode) && !this.#owns(parent.inode) && !this.#can('FOWNER');
-    return parent.inode.mode & stickyBit && isOthers && !this.#assumes(path, inode) ? notPermitted : undefined;
+    const isOthers = !this.owns(inode) && !this.owns(parent.inode) && !this.can('FOWNER');
+    return parent.inode.mode & stickyBit && isOthers && !this.assumes(path, inode) ? notPermitted : undefined;
   }
 
   /** Makes what is not there yet. Directories on the way that a real container may have are taken to exist. */
-  #create({ path, error, parent }: Found, made: Pick<Inode, 'type' | 'mode' | 'target'>, content?: string) {
+  #create(
+    { path, error, parent }: FoundPath,
+    made: Pick<Inode, 'type' | 'mode' | 'target' | 'maker'>,
+    content?: string,
+  ) {
     if (parent === undefined) return error;
     const { uid, gid, isAssumed = false } = this.user;
     const directories = parent.names.slice(0, -1);
@@ -340,11 +323,11 @@ export class FileSystem {
     }
     const isKnown = directories.length === 0 || this.isSystemImage;
     const above = isKnown ? parent.inode : { ...parent.inode, isAssumed: true };
-    const refusal = this.#accessError({ path: parent.path, inode: above }, 'w');
+    const refusal = this.denialOf({ path: parent.path, inode: above }, 'w');
     if (refusal !== undefined) return refusal;
     if (!this.user.isAssumed && directories.length > 0) this.assumed.push(`the directory ${parentOf(path)}`);
     const inherited = parent.inode.mode & setgidBit;
-    const owner = { uid, gid: inherited ? parent.inode.gid : gid, size: 0, modifiedMs: this.store.now() };
+    const owner = { uid, gid: inherited ? parent.inode.gid : gid, size: 0, modifiedMs: Math.floor(this.store.now()) };
     let at = parent.path;
     for (const name of directories) {
       at = joinPath(at, name);
@@ -365,11 +348,14 @@ export class FileSystem {
   #roomFor(path: string): number {
     const mount = mountAt(this.store.config, path);
     if (mount.sizeBytes === undefined) return Number.POSITIVE_INFINITY;
-    const others = this.paths().filter((one) => one !== path && mountAt(this.store.config, one) === mount);
-    return Math.max(
-      0,
-      others.reduce((room, one) => room - sizeOfContent(this.store.read(one) ?? ''), mount.sizeBytes),
-    );
+    this.hasReadVolumes ||= this.store.config.volumes !== undefined;
+    const sizeAt = (one: string): number => {
+      if (one === path || mountAt(this.store.config, one) !== mount) return 0;
+      const content = this.store.read(one);
+      if (content !== undefined) return sizeOfContent(content);
+      return namesAt(this.store, this.store.keys(one), one).reduce((sum, name) => sum + sizeAt(joinPath(one, name)), 0);
+    };
+    return Math.max(0, mount.sizeBytes - sizeAt(mount.path));
   }
 
   #erase(path: string): void {
@@ -381,7 +367,7 @@ export class FileSystem {
   #move(from: string, to: string): void {
     const inode = inodeAt(this.store, from) as Inode;
     const names = inode.type === 'directory' ? this.#names(from) : [];
-    this.#store(to, inode, this.#contentOf({ path: from, inode }));
+    this.copy(from, to, inode);
     for (const name of names) this.#move(joinPath(from, name), joinPath(to, name));
     this.#erase(from);
   }

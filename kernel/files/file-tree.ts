@@ -4,19 +4,31 @@ import {
   attributesKey,
   type ContentEdit,
   type FileChange,
-  movedPaths,
+  moveEntries,
+  movesOf,
   withEdit,
 } from '../../protocol/files/changes.ts';
-import { isSizeOnly } from '../../protocol/files/file-content.ts';
-import { bytesWithBlocks, emptyFile, pagesOf, readPages, withSize } from '../../protocol/files/pages.ts';
+import { isSizeOnly, type PagedFile } from '../../protocol/files/file-content.ts';
+import {
+  bytesWithBlocks,
+  changedPages,
+  emptyFile,
+  pageAt,
+  pageBytes,
+  pagesOf,
+  readPages,
+  withSize,
+} from '../../protocol/files/pages.ts';
 import { check, fail } from '../calls/errors.ts';
 import { withAuthority } from './authority.ts';
 import type { FileHost } from './file-host.ts';
 import type { FileCaller, FileState, KnownInode } from './file-state.ts';
 import { type FileSystem, missing } from './file-system.ts';
+import { fileEvents, reportEvent, reportName, reportSelf } from './file-watches.ts';
+import { collectNames, findLinkedPaths, namingOf, pathsOf, setPaths, storeLinkage } from './hard-links.ts';
 import { copyFromImage, type MountedImage } from './image-files.ts';
-import { formatAttributes, type Inode, inodeAt } from './inodes.ts';
-import { isKernelFile, mountAt, parentOf } from './mounts.ts';
+import { formatAttributes, type Inode, inodeAt, setgidBit } from './inodes.ts';
+import { isKernelFile, joinPath, mountAt, parentOf } from './mounts.ts';
 
 /** The largest file of ext4. */
 const fileBytesMax = 2 ** 44;
@@ -27,6 +39,7 @@ export class FileTree {
   readonly state: FileState;
   readonly changes: FileChange[] = [];
   #system: FileSystem | undefined;
+  #linkedPaths: Map<string, string[]> | undefined;
   readonly #callerOf: () => FileCaller;
 
   constructor(host: FileHost, state: FileState, callerOf: () => FileCaller) {
@@ -59,6 +72,12 @@ export class FileTree {
     return mountAt(this.host.config, path);
   }
 
+  /** Returns the paths of the files with hard links. It goes through all files, but only once until one is moved. */
+  linkedPaths(): Map<string, string[]> {
+    this.#linkedPaths ??= findLinkedPaths(this);
+    return this.#linkedPaths;
+  }
+
   /** Returns what is at a path. With `isLink`, a link at its end is not followed. */
   find(given: string, isLink = false): KnownInode {
     const found = this.system.find(given, isLink);
@@ -77,7 +96,7 @@ export class FileTree {
       return this.#load(inode, status);
     // The kubelet replaces its files, and the kernel makes its own anew. Who has one open keeps what it had.
     const content = pagesOf(withAuthority(given, this.system.read(given)) ?? '');
-    return { ...inode, isLinked: false, status: { ...status, size: content.size }, content };
+    return { ...inode, isLinked: false, isCopy: true, status: { ...status, size: content.size }, content };
   }
 
   /** Returns an inode with what other programs have done to it. */
@@ -101,13 +120,15 @@ export class FileTree {
     else this.system.store.realImage?.read(source, at, into);
   }
 
-  /** Makes an empty file, a directory, the name of a socket, or a link to `target`. */
+  /** Makes an empty file, a directory, the name of a pipe or a socket, or a link to `target`. */
   make(given: string, type: Inode['type'], mode: number, target?: string): void {
     const { system } = this;
-    const { path } = this.#findPlace(given, type !== 'file');
+    const { path, inode: old } = this.#findPlace(given, type !== 'file');
+    if (old === undefined && type !== 'directory' && given.endsWith('/'))
+      fail(type === 'file' ? 'Is a directory' : missing);
     const masked = mode & 0o7777 & ~this.#callerOf().umask;
     if (type === 'file') check(system.write(path, '', masked));
-    else if (type === 'socket') check(system.makeSocket(path, masked));
+    else if (type === 'socket' || type === 'pipe') check(system.makeNode(path, type, masked));
     else check(system.make(path, type === 'link' ? 0o777 : masked, target));
     this.#unlink(path);
     this.changes.push({
@@ -116,39 +137,137 @@ export class FileTree {
       ...(type === 'file' && { content: '' }),
       attributes: this.#attributesAt(path),
     });
+    reportName(this.state, path, type === 'directory', fileEvents.created);
+  }
+
+  /** Returns a new file without a name, on the file system of a directory. */
+  makeUnnamed(given: string, mode: number, isLinkable: boolean): KnownInode {
+    const { path, status: directory } = this.find(`${given}/`);
+    check(this.system.accessError(path, 'w'));
+    const { uid, gid } = this.system.user;
+    const number = ++this.state.inodeCount;
+    const status: Inode = {
+      type: 'file',
+      mode: mode & 0o7777 & ~this.#callerOf().umask,
+      uid,
+      gid: directory.mode & setgidBit ? directory.gid : gid,
+      size: 0,
+      modifiedMs: Math.floor(this.system.store.now()),
+    };
+    return { number, path: joinPath(path, `#${number}`), isLinked: false, isLinkable, status, content: emptyFile };
+  }
+
+  /** Gives an inode one more name. */
+  link(inode: KnownInode, given: string): void {
+    const { system, state } = this;
+    const { path: to, inode: old } = this.#findPlace(given, true);
+    const { path, status, content } = inode;
+    if (old !== undefined) fail('File exists');
+    if (this.mountOf(to).isReadOnly) fail('Read-only file system');
+    if (this.mountOf(path) !== this.mountOf(to)) fail('Invalid cross-device link');
+    // fs.protected_hardlinks
+    const isShared = status.type === 'file' && !(system.accessError(path, 'r') ?? system.accessError(path, 'w'));
+    if (status.type === 'directory' || !(system.owns(status) || system.can('FOWNER') || isShared))
+      fail('Operation not permitted');
+    if (!(inode.isLinked || inode.isLinkable) || given.endsWith('/')) fail(missing);
+    check(system.makeNode(to, 'file', 0));
+    this.#unlink(to);
+    const naming = namingOf(inode);
+    setPaths(inode, [...pathsOf(inode), to]);
+    state.inodes.set(to, inode);
+    if (inode.isLinkable) this.#storeUnnamed(inode, content);
+    else {
+      storeLinkage(this, inode);
+      this.changes.push({ do: 'link', ...naming, to, attributes: formatAttributes(inode.status) });
+    }
+    reportSelf(state, inode, fileEvents.attributes);
+    reportName(state, to, false, fileEvents.created);
+  }
+
+  /** Data that was synced is on the disk before the first name is. */
+  #storeUnnamed(inode: KnownInode, content: PagedFile): void {
+    const { path, status, isAllocated } = inode;
+    const attributes = formatAttributes(status);
+    inode.isLinkable = false;
+    check(this.system.update(path, status, content));
+    this.changes.push({ do: 'put', path, content: isAllocated ? content : '', attributes });
+    if (isAllocated) return;
+    for (const page of changedPages(emptyFile, content))
+      this.changes.push({ do: 'write', path, at: page * pageBytes, bytes: pageAt(content, page), attributes });
+    this.changes.push({ do: 'resize', path, size: content.size, attributes });
   }
 
   remove(given: string, isDirectory: boolean): void {
-    const { path, status } = this.find(given, true);
-    if (isDirectory !== (status.type === 'directory')) fail(isDirectory ? 'Not a directory' : 'Is a directory');
+    const inode = this.find(given, true);
+    const path = this.#nameAt(given, inode);
+    if (isDirectory !== (inode.status.type === 'directory')) fail(isDirectory ? 'Not a directory' : 'Is a directory');
+    if (/\/\.\.?\/?$/.test(given)) fail(/\.\.\/?$/.test(given) ? 'Directory not empty' : 'Invalid argument');
     check(this.system.remove(path));
-    this.#unlink(path);
     this.changes.push({ do: 'put', path });
+    this.#dropName(path);
+    reportName(this.state, path, isDirectory, fileEvents.deleted);
   }
 
-  rename(from: string, given: string, mayReplace = true): void {
+  rename(from: string, given: string, how: 'replace' | 'keep' | 'exchange' = 'replace'): void {
     this.find(`${parentOf(from.replace(/\/$/, ''))}/`);
     const place = this.#findPlace(given, true);
     const to = place.path;
-    const old = place.inode;
     const inode = this.find(from, true);
-    const { path, status } = inode;
+    const path = this.#nameAt(from, inode);
+    const old = place.inode && this.find(to, true);
+    const isDirectory = inode.status.type === 'directory';
     if (this.mountOf(parentOf(path)) !== this.mountOf(parentOf(to))) fail('Invalid cross-device link');
-    if (old !== undefined && !mayReplace) fail('File exists');
-    if (path === to) return;
+    if (how === (old === undefined ? 'exchange' : 'keep')) fail(old === undefined ? missing : 'File exists');
+    if (old?.number === inode.number) return;
     if (to.startsWith(`${path}/`)) fail('Invalid argument');
-    if (path.startsWith(`${to}/`)) fail('Directory not empty');
-    if (old !== undefined && (old.type === 'directory') !== (status.type === 'directory'))
-      fail(old.type === 'directory' ? 'Is a directory' : 'Not a directory');
-    check(this.system.rename(path, to));
-    this.#unlink(to);
+    if (path.startsWith(`${to}/`)) fail(how === 'exchange' ? 'Invalid argument' : 'Directory not empty');
+    const isOldDirectory = old?.status.type === 'directory';
+    if (old !== undefined && how === 'replace' && isOldDirectory !== isDirectory)
+      fail(isOldDirectory ? 'Is a directory' : 'Not a directory');
+    check(how === 'exchange' ? this.system.exchange(path, to) : this.system.rename(path, to));
+    if (old !== undefined && how === 'replace') this.flush(inode, path);
+    const change = { do: how === 'exchange' ? 'exchange' : 'rename', path, to } as const;
+    this.changes.push(change);
+    this.#reportMove(inode, path, to, () => how !== 'exchange' && this.#dropName(to));
+    if (old !== undefined && how === 'exchange') this.#reportMove(old, to, path);
     const { inodes } = this.state;
-    for (const [before, after] of movedPaths(inodes.keys(), path, to)) {
-      inodes.set(after, Object.assign(inodes.get(before) as KnownInode, { path: after }));
-      inodes.delete(before);
+    const moved = isDirectory || isOldDirectory ? [...inodes.keys()] : [path, to].filter((one) => inodes.has(one));
+    const moves = movesOf(moved, change);
+    const places = new Map(moves);
+    for (const one of new Set(moves.map(([before]) => inodes.get(before) as KnownInode)))
+      setPaths(
+        one,
+        pathsOf(one).map((name) => places.get(name) ?? name),
+      );
+    moveEntries(inodes, moves);
+    this.#linkedPaths = undefined;
+  }
+
+  #reportMove(inode: KnownInode, from: string, to: string, replace?: () => void): void {
+    const { state } = this;
+    const isDirectory = inode.status.type === 'directory';
+    reportName(state, from, isDirectory, fileEvents.movedFrom, ++state.renameCount);
+    reportName(state, to, isDirectory, fileEvents.movedTo, state.renameCount);
+    replace?.();
+    reportSelf(state, inode, fileEvents.selfMoved);
+  }
+
+  /** Returns by which of its names a path leads to an inode. */
+  #nameAt(given: string, { path, otherPaths }: KnownInode): string {
+    return otherPaths === undefined ? path : this.system.find(given, true).path;
+  }
+
+  /** Handles that a name has been removed or replaced. */
+  #dropName(path: string): void {
+    const inode = this.state.inodes.get(path);
+    this.#unlink(path);
+    if (inode === undefined) return;
+    if (inode.status.type !== 'directory') reportSelf(this.state, inode, fileEvents.attributes);
+    if (!inode.isLinked) reportSelf(this.state, inode, fileEvents.selfDeleted);
+    else {
+      storeLinkage(this, inode);
+      this.changes.push({ do: 'attributes', ...namingOf(inode), attributes: formatAttributes(inode.status) });
     }
-    if (old !== undefined) this.flush(inode, path);
-    this.changes.push({ do: 'rename', path, to });
   }
 
   /** As `auto_da_alloc` of ext4: a file that replaces another has its data saved first, if that still needs blocks. */
@@ -157,14 +276,15 @@ export class FileTree {
   }
 
   /** Changes the mode, the owner or the time of an inode. */
-  change(inode: KnownInode, change: Parameters<FileSystem['change']>[1]): void {
+  change(inode: KnownInode, change: Parameters<FileSystem['change']>[1], isTouch = false): void {
     const { path } = inode;
     if (this.mountOf(path).isReadOnly) fail('Read-only file system');
     if (inode.isLinked) {
-      check(this.system.change(path, change, true));
-      this.changes.push({ do: 'attributes', path, attributes: this.#attributesAt(path) });
+      for (const one of pathsOf(inode)) check(this.system.change(one, change, true, isTouch));
+      this.changes.push({ do: 'attributes', ...namingOf(inode), attributes: this.#attributesAt(path) });
     }
     inode.status = { ...inode.status, ...change };
+    reportEvent(this.state, inode, fileEvents.attributes);
   }
 
   /** Writes to a file, sets its size, or gives it blocks. */
@@ -174,14 +294,13 @@ export class FileTree {
     const before = isCopied ? copyFromImage(this.system.store.realImage as MountedImage, source, size) : inode.content;
     const content = withEdit(before, edit);
     if (content.size > fileBytesMax) fail('File too large');
-    const { path } = inode;
     const modifiedMs = Math.floor(this.system.store.now());
     const status = { ...inode.status, size: content.size, modifiedMs, source: undefined };
     if (inode.isLinked) {
-      check(this.system.update(path, status, content));
+      for (const path of pathsOf(inode)) check(this.system.update(path, status, content));
       const attributes = formatAttributes(status);
       inode.attributes = attributes;
-      this.changes.push({ path, attributes, ...edit });
+      this.changes.push({ ...namingOf(inode), attributes, ...edit });
     }
     if (edit.do !== 'write') inode.isAllocated ||= inode.content.storedBytes === 0 || content.size === 0;
     else if (inode.isAllocated) {
@@ -191,10 +310,12 @@ export class FileTree {
     inode.status = status;
     inode.content = content;
     inode.text = undefined;
+    reportEvent(this.state, inode, fileEvents.modified);
   }
 
   #load(inode: KnownInode, status: Inode): KnownInode {
     inode.status = status;
+    if (status.linkage !== inode.linkage) collectNames(this, inode);
     if (status.type !== 'file') return inode;
     if (status.source !== undefined) {
       // Its bytes stay in the real file.
@@ -228,7 +349,11 @@ export class FileTree {
 
   #unlink(path: string): void {
     const inode = this.state.inodes.get(path);
-    if (inode !== undefined) inode.isLinked = false;
+    if (inode !== undefined)
+      setPaths(
+        inode,
+        pathsOf(inode).filter((one) => one !== path),
+      );
     this.state.inodes.delete(path);
   }
 }

@@ -1,5 +1,6 @@
 /** What is at a path of a container: its type, mode and owner, as they were written or as its mount or image has them. */
 
+import { encodeBytes } from '../../protocol/byte-text.ts';
 import type { ContainerProgram } from '../../protocol/container-program.ts';
 import { attributesKey } from '../../protocol/files/changes.ts';
 import { type FileContent, sizeOfContent } from '../../protocol/files/file-content.ts';
@@ -22,6 +23,7 @@ export type FileError =
   | 'Device or resource busy'
   | 'No space left on device'
   | 'Invalid argument'
+  | 'File name too long'
   | 'Too many levels of symbolic links';
 
 /** The stored files of a container, without links or permissions. */
@@ -39,7 +41,7 @@ export interface FileStore {
   readToken?(key: string): string | undefined;
   /** Stores or removes both. Returns false if only the size of the content is kept. */
   write(path: string, content: FileContent | undefined, attributes: string | undefined): boolean;
-  /** Returns all keys that `read` knows. The kernel's files are among them only for a directory that has some. */
+  /** Returns the keys that `read` knows, or at least one for each name in a directory. The kernel's files are among them only for a directory that has some. */
   keys(directory?: string): readonly string[];
   /** Returns whether the image, the kubelet or a volume has put a file below a path. */
   hasBelow(path: string): boolean;
@@ -63,11 +65,17 @@ export interface FileStatus {
   readonly modifiedMs: number;
 }
 
-/** A file, directory, link, device, or the name of a Unix socket. */
+/** A file, directory, link, device, or the name of a pipe or a Unix socket. */
 export interface Inode extends Omit<FileStatus, 'type'> {
-  readonly type: FileStatus['type'] | 'link' | 'socket';
+  readonly type: FileStatus['type'] | 'link' | 'socket' | 'pipe';
   /** Where a link leads. */
   readonly target?: string;
+  /** The name of the container that has made a pipe or a socket. */
+  readonly maker?: string;
+  /** The access time that a program has set. Reads do not change it, and by default it is `modifiedMs`. */
+  readonly accessedMs?: number;
+  /** What the names of a file with hard links have in common: their number, a colon, and an ID. */
+  readonly linkage?: string | undefined;
   /** Its real mode and owner are not known, so they deny nothing. */
   readonly isAssumed?: boolean;
   /** The key of its content, where that is not its path. */
@@ -82,27 +90,33 @@ export const stickyBit = 0o1000;
 export const removed = '-';
 
 /** Returns the attributes of an inode as they are stored. */
-export function formatAttributes({ type, mode, uid, gid, modifiedMs, isAssumed, target = '' }: Inode): string {
-  return `${type} ${mode} ${uid} ${gid} ${Math.floor(modifiedMs)} ${isAssumed ? 1 : 0} ${target}`;
+export function formatAttributes(inode: Inode): string {
+  const { type, mode, uid, gid, modifiedMs, isAssumed, accessedMs, linkage, target = inode.maker ?? '' } = inode;
+  const rare = (accessedMs ?? linkage) === undefined ? '' : `,${accessedMs ?? ''},${linkage ?? ''}`;
+  return `${type} ${mode} ${uid} ${gid} ${modifiedMs} ${isAssumed ? 1 : 0}${rare} ${target}`;
 }
 
 function parseAttributes(text: string, size: number): Inode {
   const fields = text.split(' ');
   const type = fields[0] as Inode['type'];
   const number = (i: number) => Number(fields[i] ?? 0);
-  const inode = {
+  let inode: Inode = {
     type,
     mode: number(1),
     uid: number(2),
     gid: number(3),
     modifiedMs: number(4),
-    isAssumed: fields[5] === '1',
+    isAssumed: fields[5]?.[0] === '1',
     size,
   };
-  if (type === 'socket') return { ...inode, size: 0 };
+  if (fields[5]?.[1] === ',') {
+    const [, accessed, linkage] = fields[5].split(',');
+    inode = { ...inode, ...(accessed && { accessedMs: Number(accessed) }), ...(linkage && { linkage }) };
+  }
+  if (type === 'socket' || type === 'pipe') return { ...inode, size: 0, maker: fields[6] ?? '' };
   if (type !== 'link') return inode;
   const target = fields.slice(6).join(' ');
-  return { ...inode, target, size: target.length };
+  return { ...inode, target, size: encodeBytes(target).length };
 }
 
 /** Returns a type and a mode as `ls` shows them. */
@@ -112,7 +126,7 @@ export function formatMode({ type, mode }: Pick<Inode, 'type' | 'mode'>): string
     if (letter !== 'x' || !(mode & (0o4000 >> (i / 3)))) return isSet ? letter : '-';
     return (i === 8 ? 'Tt' : 'Ss').charAt(isSet ? 1 : 0);
   });
-  return { file: '-', directory: 'd', link: 'l', device: 'c', socket: 's' }[type] + letters.join('');
+  return { file: '-', directory: 'd', link: 'l', device: 'c', socket: 's', pipe: 'p' }[type] + letters.join('');
 }
 
 const directoryBytes = 4096;
@@ -122,12 +136,13 @@ export const imageDirectories: ReadonlyMap<string, number> = new Map([
   ...'/tmp /var/tmp /dev/shm'.split(' ').map((path) => [path, 0o1777] as const),
   ['/root', 0o700],
 ]);
-const device = /^\/dev\/(null|zero|full|u?random|tty|std(in|out|err))$/;
+const deviceNames = 'null zero full random urandom tty stdin stdout stderr'.split(' ');
+const device = new RegExp(`^/dev/(${deviceNames.join('|')})$`);
 /** The files of the kubelet and the runtime. */
 const systemFile = /^\/etc\/(hosts|hostname|resolv\.conf)$/;
 
 function rootOwned(store: FileStore, type: Inode['type'], mode: number, isAssumed = false, size = 0): Inode {
-  const modifiedMs = store.startedAt;
+  const modifiedMs = Math.floor(store.startedAt);
   return { type, mode, uid: 0, gid: 0, size: type === 'directory' ? directoryBytes : size, modifiedMs, isAssumed };
 }
 
@@ -235,6 +250,7 @@ export function namesAt(store: FileStore, keys: readonly string[], directory: st
   const from = data === undefined ? directory : directory.replace(`/${data}`, '');
   const names = new Set(data !== undefined && directory === mount.path ? [data, '..data'] : []);
   if (mount.hasLostFound) names.add('lost+found');
+  if (directory === '/dev' && store.realImage !== undefined) for (const name of deviceNames) names.add(name);
   const made = mountPointsOf(config).flatMap(({ path, volume, subPath = '' }) =>
     volume === undefined ? path : pathsInContainer(config, volume, subPath),
   );

@@ -2,9 +2,10 @@
 
 /** The most text in the files that a container's programs have written whole, and in the variables of a script. */
 export const keptBytesMax = 64 * 1024 * 1024;
-/** The most data in the files that are written through descriptors. */
-export const pagedBytesMax = 512 * 1024 * 1024;
 export const filesMax = 20_000;
+/** The most data, and the most files, that are written through descriptors. The data is in Troupe's own heap. */
+export const pagedBytesMax = 1024 * 1024 * 1024;
+export const pagedFilesMax = 200_000;
 
 /** Something is more than Troupe simulates. The message names it, and the call or command that asked for it fails. */
 export class LimitError extends Error {}

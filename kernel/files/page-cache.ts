@@ -4,7 +4,8 @@ import { attributesKey } from '../../protocol/files/changes.ts';
 import { type FileContent, isSizeOnly, storedBytesOf, zeros } from '../../protocol/files/file-content.ts';
 import { textOf } from '../../protocol/files/pages.ts';
 import type { StoredVolumes } from '../../protocol/messages/container.ts';
-import { checkCount, filesMax, keptBytesMax, pagedBytesMax } from './limits.ts';
+import { checkCount, filesMax, keptBytesMax, pagedBytesMax, pagedFilesMax } from './limits.ts';
+import { parentOf } from './mounts.ts';
 import type { VolumeHost } from './volume-host.ts';
 import { pauseAfter } from './write-back.ts';
 
@@ -28,7 +29,8 @@ export function storeFile(
   const content = isBatched ? stored : textOf(stored);
   const exists = (content ?? attributes) !== undefined;
   const oldBytes = accounts.sizes.get(path) ?? 0;
-  if (exists && !accounts.sizes.has(path)) checkCount(accounts.sizes.size + 1, filesMax, 'files');
+  if (exists && !accounts.sizes.has(path))
+    checkCount(accounts.sizes.size + 1, isBatched ? pagedFilesMax : filesMax, 'files');
   const growth = storedBytesOf(content) - oldBytes;
   if (isBatched && growth > 0) checkCount(accounts.bytes + growth, pagedBytesMax, 'bytes in files');
   accounts.bytes -= oldBytes;
@@ -38,6 +40,9 @@ export function storeFile(
     content.length <= smallText ||
     accounts.bytes + content.length <= keptBytesMax;
   const kept = fits ? content : zeros(content.length);
+  accounts.names ??= new Map();
+  if (exists && !accounts.sizes.has(path)) addName(accounts.names, path);
+  else if (!exists) removeName(accounts.names, path);
   if (exists) accounts.sizes.set(path, storedBytesOf(kept));
   else accounts.sizes.delete(path);
   accounts.bytes += storedBytesOf(kept);
@@ -46,6 +51,21 @@ export function storeFile(
   remember(host, path, path, kept);
   remember(host, path, attributesKey(path), attributes);
   return fits && (content === stored || !isSizeOnly(content as string));
+}
+
+/** Enters a path in a table of the names in each directory. */
+export function addName(names: Map<string, Set<string>>, path: string): void {
+  for (let at = path; at !== '/' && at !== ''; at = parentOf(at)) {
+    const known = names.getOrInsertComputed(parentOf(at), () => new Set());
+    const name = at.slice(at.lastIndexOf('/') + 1);
+    if (known.has(name)) return;
+    known.add(name);
+  }
+}
+
+function removeName(names: Map<string, Set<string>>, path: string): void {
+  names.delete(path);
+  names.get(parentOf(path))?.delete(path.slice(path.lastIndexOf('/') + 1));
 }
 
 /** A removed file is remembered only if it would show through from the image or a volume. */

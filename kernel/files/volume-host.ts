@@ -9,6 +9,8 @@ export interface WriteAccounts<Waiter = unknown> {
   /** The stored bytes of each file, and their sum. */
   readonly sizes: Map<string, number>;
   bytes: number;
+  /** The names that were written in each directory, and on the way to those. Some may be gone. */
+  names?: Map<string, Set<string>>;
   /** The files that were written whole, and are still to be counted and sent. */
   readonly changed: Set<string>;
   /** The files that the next batch changes, and the number of the last batch to each volume. */

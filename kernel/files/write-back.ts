@@ -73,9 +73,9 @@ function batchesOf(config: ContainerConfig, all: readonly FileChange[]) {
     const { volume, path } = place;
     const batch = batches.get(volume) ?? { changes: [], isCached: isOnNodeDisk(config, change.path, volume) };
     batches.set(volume, batch);
-    if (change.do === 'rename')
-      batch.changes.push({ ...change, path, to: volumePathOf(config, change.to)?.path ?? '' });
-    else batch.changes.push({ ...change, path });
+    const inVolume = (one: string) => volumePathOf(config, one)?.path ?? '';
+    const named = change.otherPaths === undefined ? change : { ...change, otherPaths: change.otherPaths.map(inVolume) };
+    batch.changes.push('to' in named ? { ...named, path, to: inVolume(named.to) } : { ...named, path });
   }
   return batches;
 }

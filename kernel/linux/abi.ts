@@ -7,6 +7,7 @@ export interface StatusLayout {
   readonly links: number;
   readonly uid: number;
   readonly gid: number;
+  readonly deviceNumber: number;
 }
 
 /** An architecture with 64 bits, little-endian, and the generic flags of `open`. */

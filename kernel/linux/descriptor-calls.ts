@@ -1,26 +1,36 @@
 /** The calls that make, copy, control and close descriptors of any kind, and those for locks. */
 
-import { fail, refuse } from '../calls/errors.ts';
+import { pageBytes } from '../../protocol/files/pages.ts';
+import { fail, refuse, restartable } from '../calls/errors.ts';
 import type { CallOutcome } from '../calls/waits.ts';
 import { addDescriptor, descriptorAt, descriptorsMax } from '../descriptors.ts';
 import { makeCounter } from '../event-counters.ts';
 import { findConflict, takeLock, unlock } from '../files/file-locks.ts';
-import type { DiskFile } from '../files/file-state.ts';
+import type { DiskFile, HeldLock } from '../files/file-state.ts';
 import { openFlags, readOnly, writeOnly } from '../files/open-flags.ts';
 import type { OpenFile } from '../open-files.ts';
-import { makePipe, pipeBytesMax, unreadInPipe } from '../pipes.ts';
-import { bytesOf, sizeOfQueue } from '../sockets/byte-queue.ts';
+import { makePipe, resizePipe } from '../pipes.ts';
+import { setOwner, setSignalsInput } from './control-calls.ts';
 import { type CallTable, type LinuxKernel, writeNumber } from './linux-kernel.ts';
 
 const { closeOnExec, nonBlocking } = openFlags;
 /** What `F_SETFL` changes. */
-const statusFlags = openFlags.append | nonBlocking;
+const statusFlags = openFlags.append | nonBlocking | openFlags.direct | openFlags.noAccessTime;
 
 export const descriptorCalls: CallTable = {
   close: (k, fd) => k.close(fd),
-  dup: (k, fd) => k.add(k.fileAt(fd)),
+  close_range(k, first, last, flags) {
+    // 4 is CLOSE_RANGE_CLOEXEC. 2 asks for a table that no other process shares, as each has here.
+    if (flags & ~6 || first >>> 0 > last >>> 0) fail('Invalid argument');
+    for (const [fd, descriptor] of k.process.descriptors.open) {
+      if (fd < first >>> 0 || fd > last >>> 0) continue;
+      if (flags & 4) descriptor.closesOnExec = true;
+      else k.close(fd);
+    }
+  },
+  dup: (k, fd) => k.add(k.placeAt(fd)),
   dup2(k, fd, to) {
-    k.fileAt(fd);
+    k.placeAt(fd);
     return fd === to ? to : duplicate(k, fd, to, 0);
   },
   dup3: duplicate,
@@ -32,7 +42,6 @@ export const descriptorCalls: CallTable = {
     return k.add(makeCounter(count >>> 0, flags & nonBlocking, (flags & 1) !== 0), (flags & closeOnExec) !== 0);
   },
   fcntl,
-  ioctl,
   flock(k, fd, how) {
     // LOCK_SH, LOCK_EX or LOCK_UN, with or without LOCK_NB.
     const type = { 1: 'shared', 2: 'exclusive', 8: 'none' }[how & ~4] ?? fail('Invalid argument');
@@ -45,7 +54,7 @@ export const descriptorCalls: CallTable = {
       start: 0,
       end: 1,
     } as const;
-    return type === 'none' ? unlock(k.state.files, lock) : takeLock(k.tree, k.thread, lock, (how & 4) === 0);
+    return type === 'none' ? unlock(k.state.files, lock) : acquire(k, lock, (how & 4) === 0);
   },
 };
 
@@ -67,24 +76,30 @@ function duplicate(k: LinuxKernel, fd: number, to: number, flags: number): numbe
   const { descriptors } = k.process;
   if (fd === to || flags & ~closeOnExec) fail('Invalid argument');
   if (to >>> 0 >= descriptorsMax) fail('Bad file descriptor');
-  const file = k.fileAt(fd);
+  const file = k.placeAt(fd);
   if (descriptors.open.has(to)) k.close(to);
   return addDescriptor(descriptors, file, flags !== 0, to);
 }
 
 const fcntlCommands: Readonly<Record<number, string>> = {
-  ...['DUPFD', 'GETFD', 'SETFD', 'GETFL', 'SETFL', 'GETLK', 'SETLK', 'SETLKW'],
+  ...['DUPFD', 'GETFD', 'SETFD', 'GETFL', 'SETFL', 'GETLK', 'SETLK', 'SETLKW', 'SETOWN', 'GETOWN'],
+  15: 'SETOWN_EX',
+  16: 'GETOWN_EX',
   36: 'OFD_GETLK',
   37: 'OFD_SETLK',
   38: 'OFD_SETLKW',
   1030: 'DUPFD_CLOEXEC',
+  1031: 'SETPIPE_SZ',
   1032: 'GETPIPE_SZ',
+  1033: 'ADD_SEALS',
+  1034: 'GET_SEALS',
+  1036: 'SET_RW_HINT',
 };
 
 function fcntl(k: LinuxKernel, fd: number, number: number, value: number): CallOutcome {
   const { descriptors } = k.process;
-  const file = k.fileAt(fd);
   const command = fcntlCommands[number] ?? refuse(k.host, `the command ${number} of fcntl`, 'Invalid argument');
+  const file = number <= 3 || command === 'DUPFD_CLOEXEC' ? k.placeAt(fd) : k.fileAt(fd);
   switch (command) {
     case 'DUPFD':
     case 'DUPFD_CLOEXEC':
@@ -98,14 +113,39 @@ function fcntl(k: LinuxKernel, fd: number, number: number, value: number): CallO
     case 'GETFL':
       return file.flags;
     case 'SETFL':
-      if (value & openFlags.signalsInput) refuse(k.host, 'O_ASYNC', 'Invalid argument');
+      if (value & openFlags.direct && file.kind === 'pipe') refuse(k.host, 'a pipe of packets', 'Invalid argument');
+      if (value & openFlags.direct && file.kind !== 'disk') fail('Invalid argument');
+      setSignalsInput(file, (value & openFlags.signalsInput) !== 0);
       file.flags = (file.flags & ~statusFlags) | (value & statusFlags);
       return 0;
+    case 'SETOWN':
+      return setOwner(file, value | 0);
+    case 'GETOWN':
+      return file.owner?.pid ?? 0;
+    // These have a type before the ID, which is 2 for a group.
+    case 'SETOWN_EX':
+      return setOwner(file, k.int(value) === 2 ? -k.int(value + 4) : k.int(value + 4));
+    case 'GETOWN_EX': {
+      const pid = file.owner?.pid ?? 0;
+      k.setInts(value, [pid < 0 ? 2 : 1, Math.abs(pid)]);
+      return 0;
+    }
+    case 'SETPIPE_SZ':
+      return file.kind === 'pipe' ? resizePipe(k.state.waits, file, value >>> 0) : fail('Bad file descriptor');
     case 'GETPIPE_SZ':
-      return file.kind === 'pipe' ? pipeBytesMax : fail('Bad file descriptor');
+      return file.kind === 'pipe' ? file.pipe.pagesMax * pageBytes : fail('Bad file descriptor');
+    case 'ADD_SEALS':
+    case 'GET_SEALS':
+    case 'SET_RW_HINT':
+      return fail('Invalid argument');
     default:
       return lockRange(k, lockedFile(k, file), command, value) ?? 0;
   }
+}
+
+/** A thread that waits for the lock of another container hears of a signal when it asks again. */
+function acquire(k: LinuxKernel, lock: HeldLock, mayWait: boolean): CallOutcome {
+  return k.resumed?.wait.for === 'lock' && k.isInterrupted() ? restartable : takeLock(k.tree, k.thread, lock, mayWait);
 }
 
 function lockedFile({ host }: LinuxKernel, file: OpenFile): DiskFile {
@@ -140,47 +180,6 @@ function lockRange(k: LinuxKernel, file: DiskFile, command: string, at: number):
     k.setBytes(at, answer);
   } else if (type === 'none') unlock(files, lock);
   else if ((flags & openFlags.access) === (lock.isExclusive ? readOnly : writeOnly)) fail('Bad file descriptor');
-  else return takeLock(k.tree, k.thread, lock, command.endsWith('W'));
+  else return acquire(k, lock, command.endsWith('W'));
   return undefined;
-}
-
-const ioctlRequests: ReadonlyMap<number, string> = new Map([
-  // Programs look for a terminal with the first two.
-  [0x5401, 'TCGETS'],
-  [0x5413, 'TIOCGWINSZ'],
-  [0x541b, 'FIONREAD'],
-  [0x5421, 'FIONBIO'],
-  [0x5450, 'FIONCLEX'],
-  [0x5451, 'FIOCLEX'],
-]);
-
-function ioctl(k: LinuxKernel, fd: number, number: number, at: number): void {
-  const file = k.fileAt(fd);
-  const error = 'Inappropriate ioctl for device';
-  const request = ioctlRequests.get(number) ?? refuse(k.host, `the ioctl 0x${number.toString(16)}`, error);
-  if (request === 'FIONREAD') k.setInts(at, [unreadBytesOf(file) ?? fail(error)]);
-  else if (request === 'FIONBIO') file.flags = (file.flags & ~nonBlocking) | (k.int(at) === 0 ? 0 : nonBlocking);
-  else if (request.endsWith('CLEX')) descriptorAt(k.process.descriptors, fd).closesOnExec = request === 'FIOCLEX';
-  else fail(error);
-}
-
-/** Of datagrams, only the first counts. */
-function unreadBytesOf(file: OpenFile): number | undefined {
-  switch (file.kind) {
-    case 'disk':
-      return file.inode.status.type === 'file' ? file.inode.content.size - file.position : undefined;
-    case 'pipe':
-      return unreadInPipe(file);
-    case 'tcp':
-      return file.stage === 'listening' ? fail('Invalid argument') : sizeOfQueue(file.received);
-    case 'udp':
-      return bytesOf(file.received[0]?.content ?? '').length;
-    case 'unix': {
-      if (file.queue !== undefined) fail('Invalid argument');
-      const counted = file.type === 'datagram' ? file.received.slice(0, 1) : file.received;
-      return sizeOfQueue(counted.map(({ bytes }) => bytes));
-    }
-    default:
-      return undefined;
-  }
 }

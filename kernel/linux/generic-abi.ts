@@ -46,7 +46,7 @@ export function sharedNameOf(number: number): string | undefined {
 export const genericAbi: Abi = {
   // Whatever a program is built for, the nodes are what most real ones are.
   machine: 'x86_64',
-  status: { bytes: 128, mode: 16, links: 20, uid: 24, gid: 28 },
+  status: { bytes: 128, mode: 16, links: 20, uid: 24, gid: 28, deviceNumber: 32 },
   epollEventBytes: 16,
   nameOf(number) {
     const name = firstNames[number] ?? sharedNameOf(number) ?? '-';

@@ -20,11 +20,11 @@ describe('what Linux cannot be made to show', () => {
   });
 
   test.each([
-    ['setsockopt 3 TCP 3 ints(1) → ENOPROTOOPT', 'the socket option 3 of the level 6'],
+    ['setsockopt 3 TCP 19 ints(1) → ENOPROTOOPT', 'the socket option 19 of the level 6'],
     ['recvfrom 3 room(1) 1 0 0 → ENOTSUP', 'the flag 0x1 of send or recv'],
     ['socket INET 3 1 → EPERM', 'a raw IP socket'],
     ['bind 3 address(224.0.0.251:5353) → EADDRNOTAVAIL', 'multicast or broadcast'],
-    ['fcntl 3 SETFL 0x2000 → EINVAL', 'O_ASYNC'],
+    ['mknodat CWD path(a) 0o20600 0x103 → EPERM', 'making a device'],
     ['ppoll polled(3) 0 int(0) → ENOSYS', 'waiting with a mask of signals'],
   ])('a call that is not simulated fails, and is named: %s', (line, omission) => {
     const host = new TestHost();

@@ -2,18 +2,36 @@
 
 import { CallFailure, fail, refuse } from '../calls/errors.ts';
 import type { Wait } from '../calls/waits.ts';
+import { controlCalls } from './control-calls.ts';
+import { copyCalls } from './copy-calls.ts';
 import { descriptorCalls } from './descriptor-calls.ts';
 import { fileCalls } from './file-calls.ts';
 import type { CallTable, LinuxCall, LinuxKernel } from './linux-kernel.ts';
+import { messageCalls } from './message-calls.ts';
 import { olderCalls } from './older-calls.ts';
 import { processCalls } from './process-calls.ts';
 import { readinessCalls } from './readiness-calls.ts';
 import { socketCalls } from './socket-calls.ts';
 import { optionCalls } from './socket-options.ts';
+import { statusCalls } from './status-calls.ts';
 import { transferCalls } from './transfer-calls.ts';
+import { watchCalls } from './watch-calls.ts';
 
 /** The calls that every runtime has. */
-const tables = [descriptorCalls, transferCalls, fileCalls, socketCalls, optionCalls, readinessCalls, processCalls];
+const tables = [
+  descriptorCalls,
+  controlCalls,
+  transferCalls,
+  messageCalls,
+  copyCalls,
+  fileCalls,
+  statusCalls,
+  watchCalls,
+  socketCalls,
+  optionCalls,
+  readinessCalls,
+  processCalls,
+];
 
 /** Makes a call for a thread. Returns its result, a negated error, or what the thread waits for before it calls again. */
 export type CallEntry<Kernel> = (
@@ -37,6 +55,7 @@ export function callEntryWith<Kernel extends LinuxKernel>(added: readonly CallTa
     const outcome =
       kernel.takeResult(thread) ??
       kernel.call(thread, () => make(kernel, kernel.abi.nameOf(number) ?? fail('Function not implemented'), args) ?? 0);
+    kernel.sendFileSignals();
     return outcome instanceof CallFailure ? -outcome.errno : outcome;
   };
 }

@@ -3,6 +3,7 @@
 import { refuse } from '../calls/errors.ts';
 import type { CallOutcome } from '../calls/waits.ts';
 import { Kernel } from '../kernel.ts';
+import type { OpenFile } from '../open-files.ts';
 import type { Abi } from './abi.ts';
 import type { Memory } from './memory.ts';
 
@@ -29,6 +30,22 @@ export abstract class LinuxKernel extends Kernel {
   /** Gives the thread the mask of signals at an address, until its call returns. */
   maskDuringCall(_at: number): void {
     refuse(this.host, 'waiting with a mask of signals');
+  }
+
+  /** Sends a signal of a file to a process, or to the group whose ID is negated. */
+  signalOwner(pid: number, signal: number): void {
+    if (Math.abs(pid) === this.process.pid) this.raise(signal);
+  }
+
+  /** Sends the signals that files have raised. A runtime also calls it for what has arrived between its steps. */
+  sendFileSignals(): void {
+    const { signals } = this.state.waits;
+    if (signals.length > 0) for (const { pid, signal } of signals.splice(0)) this.signalOwner(pid, signal);
+  }
+
+  /** Returns the open file that a path stands for, as those in `/proc/self/fd` do. */
+  openFileAt(_path: string): OpenFile | undefined {
+    return undefined;
   }
 
   /** Reads and writes numbers of 64 bits. */

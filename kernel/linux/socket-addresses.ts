@@ -1,11 +1,12 @@
 /** The addresses of sockets as programs have them: `struct sockaddr` for IPv4, IPv6 and Unix sockets. */
 
+import { decodeBytes } from '../../protocol/byte-text.ts';
 import type { SocketAddress } from '../../protocol/messages/network.ts';
 import { fail } from '../calls/errors.ts';
 import { checkAccess } from '../files/file-status.ts';
 import { workingDirectory } from '../kernel.ts';
 import { anyIpv6 } from '../sockets/ports.ts';
-import type { AnySocket, InternetSocket, UnixSocket } from '../sockets/sockets.ts';
+import type { AnyAddress, AnySocket, InternetSocket, UnixSocket } from '../sockets/sockets.ts';
 import { bindUnix } from '../sockets/unix.ts';
 import type { LinuxKernel } from './linux-kernel.ts';
 
@@ -15,7 +16,7 @@ const addressBytes = { ipv4: 16, ipv6: 28, unix: 110 } as const;
 const mappedPrefix = '00000000000000000000ffff';
 
 export function familyOf(socket: AnySocket): number {
-  return families[socket.kind === 'unix' ? 'unix' : socket.family];
+  return families[socket.kind === 'unix' || socket.kind === 'netlink' ? socket.kind : socket.family];
 }
 
 /** Returns the bytes of an address that a program has passed. */
@@ -46,18 +47,23 @@ function parseUnixAddress(bytes: Buffer): string {
 export function writeAddress(
   k: LinuxKernel,
   socket: AnySocket,
-  address: SocketAddress | string | undefined,
+  address: AnyAddress | undefined,
   into: number,
   sizeAt: number,
 ): void {
   const room = k.int(sizeAt);
   if (room < 0) fail('Invalid argument');
-  const bytes = address === undefined ? Buffer.alloc(0) : formatAddress(familyOf(socket), address);
+  const bytes = address === undefined ? Buffer.alloc(0) : formatAddress(socket, address);
   k.setBytes(into, bytes.subarray(0, room));
   k.setInts(sizeAt, [bytes.length]);
 }
 
-function formatAddress(family: number, address: SocketAddress | string): Buffer {
+export function formatAddress(socket: AnySocket, address: AnyAddress): Buffer {
+  const family = familyOf(socket);
+  if (typeof address === 'number') {
+    const groups = socket.kind === 'netlink' && address !== 0 ? socket.groups : 0;
+    return Buffer.from(Int32Array.of(family, address, groups).buffer);
+  }
   if (typeof address === 'string') return Buffer.from(`\x01\0${address}${isPath(address) ? '\0' : ''}`, 'latin1');
   const { ip, port } = address;
   const bytes = Buffer.alloc(family === families.ipv4 ? addressBytes.ipv4 : addressBytes.ipv6);
@@ -74,13 +80,7 @@ function isPath(name: string): boolean {
 }
 
 function pathOf(k: LinuxKernel, name: string): string {
-  return k.resolve(workingDirectory, Buffer.from(name, 'latin1').toString());
-}
-
-/** Another container may have the other end. Libraries look for journald with datagrams, and do well without it. */
-function reportUnixSocket({ host }: LinuxKernel, { type }: UnixSocket): void {
-  if (type === 'datagram') host.notSimulated('a Unix datagram socket between processes', true);
-  else host.notSimulated('a Unix socket between processes');
+  return k.resolve(workingDirectory, decodeBytes(Buffer.from(name, 'latin1')));
 }
 
 /** Gives a Unix socket a name. A path stays in the file system until somebody removes it. */
@@ -89,18 +89,28 @@ export function bindUnixAddress(k: LinuxKernel, socket: UnixSocket, bytes: Buffe
   const path = isPath(name) ? pathOf(k, name) : undefined;
   if (path !== undefined && k.tree.system.find(path, true).inode !== undefined) fail('Address already in use');
   if (socket.name !== '') fail('Invalid argument');
-  if (path !== undefined) k.tree.make(path, 'socket', 0o777);
+  if (path !== undefined) k.tree.make(path, 'socket', socket.access?.mode ?? 0o777);
   bindUnix(k.network, socket, name, path === undefined ? name : `${k.tree.find(path).number}`);
-  reportUnixSocket(k, socket);
 }
 
 /** Returns the Unix socket that has an address. */
-export function findUnixSocket(k: LinuxKernel, from: UnixSocket, bytes: Buffer): UnixSocket {
+export function findUnixSocket(k: LinuxKernel, { type }: UnixSocket, bytes: Buffer): UnixSocket {
   const { unixNames } = k.state.network;
   const name = parseUnixAddress(bytes) || fail('Invalid argument');
-  reportUnixSocket(k, from);
-  if (!isPath(name)) return unixNames.get(name) ?? fail('Connection refused');
-  const inode = k.tree.find(pathOf(k, name));
+  // Libraries look for journald with datagrams, and do well without it.
+  const report = (isMinor: boolean) =>
+    k.host.notSimulated('a Unix socket between containers', isMinor || type === 'datagram');
+  if (!isPath(name)) {
+    if (!unixNames.has(name)) report(true);
+    return unixNames.get(name) ?? fail('Connection refused');
+  }
+  const path = pathOf(k, name);
+  const { inode: status, path: place } = k.tree.system.find(path);
+  const { volume, kind } = k.tree.mountOf(place);
+  // A client may only be early. The node's own sockets are missing for good.
+  if (volume !== undefined && status === undefined) report(kind !== 'shared');
+  const inode = k.tree.find(path);
   checkAccess(k.tree, inode, 2);
+  if (status?.type === 'socket' && status.maker !== k.host.config.name) report(false);
   return unixNames.get(`${inode.number}`) ?? fail('Connection refused');
 }

@@ -39,7 +39,7 @@ const names = `
 
 export const x86Abi: Abi = {
   machine: 'x86_64',
-  status: { bytes: 144, links: 16, mode: 24, uid: 28, gid: 32 },
+  status: { bytes: 144, links: 16, mode: 24, uid: 28, gid: 32, deviceNumber: 40 },
   epollEventBytes: 12,
   nameOf: (number) => names[number] ?? sharedNameOf(number),
 };

@@ -1,10 +1,12 @@
 /** What the host brings to the sockets of a process: connections, data, room to write, ends and errors. */
 
+import type { DnsResponse } from '../../protocol/messages/dns-records.ts';
 import type { CallError } from '../calls/errors.ts';
 import { announce, anyEvent, pollEvents } from '../calls/readiness.ts';
+import { type DnsQuery, formatDnsResponse } from './dns.ts';
 import type { LinkError, SocketLink } from './network-host.ts';
 import { passOptions } from './options.ts';
-import { holdPort, isAny, sourceIpFor } from './ports.ts';
+import { holdPort, isAny, isOwnIp, loopbackIpv6, receiversFrom, sourceIpFor } from './ports.ts';
 import type { Network, TcpSocket } from './sockets.ts';
 import { finishConnection, makeTcpSocket, resetLink } from './tcp.ts';
 import { receiveDatagram, refuseDatagram } from './udp.ts';
@@ -23,9 +25,14 @@ export function handleOpened(network: Network, link: SocketLink): void {
   if (link.protocol === 'udp') return;
   const socket = network.state.connections.get(link.id);
   if (socket === undefined) {
-    const listener = network.state.listeners.get(link.port);
+    const { listeners, ipv6Clients } = network.state;
+    const isIpv6 = isOwnIp(network, link.peerIp) && ipv6Clients.delete(link.peerPort);
+    const peerIp = isIpv6 ? loopbackIpv6 : link.peerIp;
+    // With SO_REUSEPORT, a hash of the client picks one.
+    const all = receiversFrom(network, listeners.get(link.port) ?? [], peerIp);
+    const listener = all[link.peerPort % all.length];
     if (listener === undefined) resetLink(network, link);
-    else enqueue(network, listener, link);
+    else enqueue(network, listener, link, peerIp);
     return;
   }
   socket.stage = 'connected';
@@ -34,7 +41,7 @@ export function handleOpened(network: Network, link: SocketLink): void {
   announce(network.waits, socket, anyEvent);
 }
 
-function enqueue(network: Network, listener: TcpSocket, link: SocketLink): void {
+function enqueue(network: Network, listener: TcpSocket, link: SocketLink, peerIp: string): void {
   const { host, state, waits } = network;
   const socket = makeTcpSocket(state, listener.family);
   const { ip = '' } = listener.local ?? {};
@@ -43,8 +50,8 @@ function enqueue(network: Network, listener: TcpSocket, link: SocketLink): void 
   socket.stage = 'connected';
   socket.wasConnected = true;
   socket.told = 'connected';
-  socket.remote = { ip: link.peerIp, port: link.peerPort };
-  holdPort(network, socket, { ip: isAny(ip) ? sourceIpFor(network, link.peerIp) : ip, port: link.port });
+  socket.remote = { ip: peerIp, port: link.peerPort };
+  holdPort(network, socket, { ip: isAny(ip) ? sourceIpFor(network, peerIp) : ip, port: link.port });
   state.connections.set(link.id, socket);
   passOptions(network, socket);
   // Linux queues one connection more than the backlog. The host has the same limit for every port.
@@ -52,10 +59,17 @@ function enqueue(network: Network, listener: TcpSocket, link: SocketLink): void 
   announce(waits, listener, pollEvents.in);
 }
 
+/** Handles what a DNS server has answered to a datagram. Without a response, nothing listens there. */
+export function handleDnsAnswer(network: Network, query: DnsQuery, response: DnsResponse | undefined): void {
+  const { localPort, server } = query;
+  if (response === undefined) refuseDatagram(network, localPort, server);
+  else receiveDatagram(network, localPort, { from: server, content: formatDnsResponse(query, response) });
+}
+
 export function handleData(network: Network, link: SocketLink, text: string): void {
   if (link.protocol === 'udp') {
     noteDatagram(network, link);
-    receiveDatagram(network, link.port, { ip: link.peerIp, port: link.peerPort }, text);
+    receiveDatagram(network, link.port, { from: { ip: link.peerIp, port: link.peerPort }, content: text });
     return;
   }
   const socket = network.state.connections.get(link.id);

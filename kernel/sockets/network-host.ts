@@ -2,6 +2,7 @@
 
 import type { SocketAddress } from '../../protocol/messages/network.ts';
 import type { OmissionHost } from '../calls/errors.ts';
+import type { DnsQuery } from './dns.ts';
 import type { StreamOptions } from './stream-state.ts';
 
 /** A TCP connection, or the datagrams between two UDP ports, as the container knows it. It is plain data. */
@@ -29,6 +30,8 @@ export interface NetworkHost extends OmissionHost {
   random(): number;
   /** Opens a port at an address, which may be 0.0.0.0. */
   openPort(protocol: SocketLink['protocol'], address: SocketAddress): void;
+  /** Gives an open port another address. */
+  movePort(protocol: SocketLink['protocol'], address: SocketAddress): void;
   closePort(protocol: SocketLink['protocol'], port: number): void;
   /** Opens a link. Without a local port, the host picks one. */
   connect(protocol: SocketLink['protocol'], peer: SocketAddress, localPort: number | undefined): SocketLink;
@@ -39,6 +42,8 @@ export interface NetworkHost extends OmissionHost {
   consume(link: SocketLink, bytes: number): void;
   setOption(link: SocketLink, name: keyof StreamOptions, value: number): void;
   sendDatagram(link: SocketLink, text: string): void;
+  /** Asks a DNS server. `handleDnsAnswer` gets what it answers, if anything. */
+  askDns(query: DnsQuery): void;
   /** Sends the end of all data. */
   end(link: SocketLink): void;
   /** Resets a connection that has unread data or a linger of 0, and ends any other. */

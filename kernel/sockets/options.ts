@@ -13,6 +13,16 @@ const bufferBytesMin = { sendBuffer: 4608, receiveBuffer: 2304 } as const;
 /** The second values of net.ipv4.tcp_wmem and tcp_rmem. */
 const tcpBufferBytes = { sendBuffer: 16_384, receiveBuffer: 131_072 } as const;
 
+const defaults: SocketOptions = {
+  quickAck: 1,
+  lowWater: 1,
+  hops: 64,
+  multicastHops: 1,
+  multicastLoop: 1,
+  multicastAll: 1,
+  mtuDiscovery: 1,
+};
+
 function isOfStream(name: string): name is keyof StreamOptions {
   return name in defaultStreamOptions || name in bufferBytesMin;
 }
@@ -30,7 +40,7 @@ export function optionOf({ kind, options }: AnySocket, name: OptionName): number
     if (value !== undefined) return Math.max(bufferBytesMin[name], 2 * Math.min(value, bufferBytesMax));
     return kind === 'tcp' ? tcpBufferBytes[name] : bufferBytesDefault;
   }
-  return value ?? (isOfStream(name) ? defaultStreamOptions[name] : Number(name === 'quickAck'));
+  return value ?? (isOfStream(name) ? defaultStreamOptions[name] : (defaults[name] ?? 0));
 }
 
 /** Gives a new connection the options that were set before. */

@@ -17,7 +17,30 @@ export interface SocketOptions extends Partial<StreamOptions> {
   v6Only?: number;
   receiveTimeoutMs?: number;
   sendTimeoutMs?: number;
+  /** How many bytes of a stream a reader waits for. */
+  lowWater?: number;
+  bindsFreely?: number;
+  /** Whether a socket without a peer also hears that a port is closed. */
+  receivesErrors?: number;
+  /** Which control messages a reader gets. */
+  passesCredentials?: number;
+  receivesDestination?: number;
+  receivesDestination6?: number;
+  receivesHops?: number;
+  receivesClass?: number;
+  /** These concern what never happens here: urgent data, multicast, and data in a handshake. */
+  urgentInline?: number;
+  multicastHops?: number;
+  multicastLoop?: number;
+  multicastAll?: number;
+  fastOpen?: number;
   /** These change only how fast packets travel, which is the network's matter. */
+  cork?: number;
+  priority?: number;
+  hops?: number;
+  mtuDiscovery?: number;
+  sendsFlowLabel?: number;
+  picksPortLate?: number;
   noDelay?: number;
   quickAck?: number;
   typeOfService?: number;
@@ -61,16 +84,35 @@ export interface TcpSocket extends InternetSocket {
   backlog: number;
 }
 
+/** The fields of IPv6 that a sender may set for one datagram. */
+export interface DatagramHeader {
+  readonly hops?: number | undefined;
+  readonly trafficClass?: number | undefined;
+}
+
 export interface Datagram<Address> {
   readonly from: Address;
   readonly content: string | Uint8Array;
+  readonly header?: DatagramHeader | undefined;
 }
 
 export interface UdpSocket extends InternetSocket {
   readonly kind: 'udp';
   readonly received: Datagram<SocketAddress>[];
-  /** Whether the host has its port open, so that anybody can send to it. */
+  /** Whether it has asked the host for its port, so that anybody can send to it. */
   isOpen: boolean;
+}
+
+export interface PeerCredentials {
+  readonly pid: number;
+  readonly uid: number;
+  readonly gid: number;
+}
+
+/** What goes with a write to a Unix socket. Each file has a reference for as long as it is on its way. */
+export interface Enclosures {
+  readonly credentials: PeerCredentials;
+  readonly files?: readonly Description[] | undefined;
 }
 
 export interface UnixSocket extends SocketBase {
@@ -81,22 +123,41 @@ export interface UnixSocket extends SocketBase {
   key: string | undefined;
   peer: UnixSocket | undefined;
   isClosed: boolean;
+  /** Those of the process at the other end when it connected. A listener has its own. */
+  credentials: PeerCredentials | undefined;
   /** What each write has brought, with the socket whose send buffer it takes up. */
-  readonly received: { readonly sender: UnixSocket; bytes: Uint8Array }[];
+  readonly received: { readonly sender: UnixSocket; bytes: Uint8Array; enclosures: Enclosures }[];
   unreadByPeerBytes: number;
   /** The connections that wait for `accept`, if it listens. */
   queue: UnixSocket[] | undefined;
   backlog: number;
 }
 
-export type AnySocket = TcpSocket | UdpSocket | UnixSocket;
+/** A socket on which a program asks the kernel for its interfaces. */
+export interface NetlinkSocket extends SocketBase {
+  readonly kind: 'netlink';
+  readonly type: 'raw' | 'datagram';
+  /** Its address, which is 0 until it has one, and the groups that it has joined. Nothing ever happens in those. */
+  port: number;
+  groups: number;
+  readonly received: Uint8Array[];
+}
+
+export type AnySocket = TcpSocket | UdpSocket | UnixSocket | NetlinkSocket;
+
+/** The address of a socket: of the Internet, the name of a Unix socket, or a port of netlink. */
+export type AnyAddress = SocketAddress | string | number;
 
 /** What a read has got. */
 export interface Received {
   readonly count: number;
   /** The size of a whole datagram, which may be more than was copied. */
   readonly size?: number;
-  readonly from?: SocketAddress | string;
+  readonly from?: AnyAddress;
+  readonly header?: DatagramHeader | undefined;
+  readonly credentials?: PeerCredentials | undefined;
+  /** The reader has a reference to each of them. */
+  readonly files?: readonly Description[] | undefined;
 }
 
 /** The links between a UDP port and one peer: the one that the peer has opened, and the program's own. */
@@ -115,10 +176,16 @@ export interface NetworkState {
   /** The sockets that have each port. */
   readonly ports: { readonly tcp: Map<number, Set<TcpSocket>>; readonly udp: Map<number, Set<UdpSocket>> };
   /** The TCP sockets to which the host hands the connections of each port. */
-  readonly listeners: Map<number, TcpSocket>;
+  readonly listeners: Map<number, TcpSocket[]>;
+  /** The address at which the host has each port open. */
+  readonly openPorts: { readonly tcp: Map<number, string>; readonly udp: Map<number, string> };
+  /** The local ports of the connections to `::1`, which the host carries as those of IPv4. */
+  readonly ipv6Clients: Set<number>;
   /** By the port and the peer's address. */
   readonly udpPeers: Map<string, UdpPeer>;
   readonly unixNames: Map<string, UnixSocket>;
+  /** The files in messages that nobody will read. The kernel releases them. */
+  readonly undelivered: Description[];
 }
 
 /** What the functions for sockets work with. */
@@ -134,6 +201,9 @@ export function initialNetwork(): NetworkState {
     connections: new Map(),
     ports: { tcp: new Map(), udp: new Map() },
     listeners: new Map(),
+    openPorts: { tcp: new Map(), udp: new Map() },
+    ipv6Clients: new Set(),
+    undelivered: [],
     udpPeers: new Map(),
     unixNames: new Map(),
   };
@@ -146,6 +216,10 @@ export function newSocket(state: NetworkState): SocketBase {
 
 export function newInternetSocket(state: NetworkState, family: InternetSocket['family']): InternetSocket {
   return { ...newSocket(state), family, bound: undefined, local: undefined, remote: undefined };
+}
+
+export function isListening(socket: AnySocket): boolean {
+  return socket.kind === 'tcp' ? socket.stage === 'listening' : socket.kind === 'unix' && socket.queue !== undefined;
 }
 
 /** Returns the error of a socket. As on Linux, only one call gets it. */

@@ -7,9 +7,20 @@ import { decodeBytes } from '../../protocol/byte-text.ts';
 import type { SocketAddress } from '../../protocol/messages/network.ts';
 import { check, fail } from '../calls/errors.ts';
 import { announce, anyEvent, pollEvents } from '../calls/readiness.ts';
-import { takeBytes } from './byte-queue.ts';
+import { sizeOfQueue, takeBytes } from './byte-queue.ts';
 import type { SocketLink } from './network-host.ts';
-import { bindPort, checkPort, isAny, openPort, releasePort, routeTo, sourceIpFor, unboundAddress } from './ports.ts';
+import {
+  bindPort,
+  checkPort,
+  isAny,
+  isIpv6,
+  releasePort,
+  routeTo,
+  sourceIpFor,
+  standInFor,
+  unboundAddress,
+  updatePort,
+} from './ports.ts';
 import { type Network, type NetworkState, newInternetSocket, type TcpSocket, takeError } from './sockets.ts';
 
 export function makeTcpSocket(state: NetworkState, family: TcpSocket['family']): TcpSocket {
@@ -34,7 +45,9 @@ export function tcpReadiness(socket: TcpSocket): number {
   let events = socket.error === undefined ? 0 : pollEvents.error;
   if (stage === 'closed' || (isReadShut && isWriteShut)) events |= pollEvents.hangUp;
   if (isReadShut) events |= pollEvents.in | pollEvents.peerEnded;
-  if (socket.received.length > 0) events |= pollEvents.in;
+  const { lowWater = 1 } = socket.options;
+  if (socket.received.length > 0 && (lowWater === 1 || sizeOfQueue(socket.received) >= lowWater))
+    events |= pollEvents.in;
   if (stage !== 'connecting' && (isWriteShut || !socket.isFull)) events |= pollEvents.out;
   return events;
 }
@@ -52,7 +65,9 @@ export function listenTcp(network: Network, socket: TcpSocket, backlog: number):
   const local = socket.local as SocketAddress;
   checkPort(network, socket, local);
   const { listeners } = network.state;
-  if (openPort(network, socket, listeners.get(local.port))) listeners.set(local.port, socket);
+  const all = [...(listeners.get(local.port) ?? []), socket];
+  listeners.set(local.port, all);
+  updatePort(network, 'tcp', local.port, all);
   socket.stage = 'listening';
 }
 
@@ -85,7 +100,8 @@ function beginConnection(network: Network, socket: TcpSocket, remote: SocketAddr
   const { bound, local } = socket;
   if (bound !== undefined && !isAny(bound.ip) && bound.ip !== ip)
     host.notSimulated('the source address of a connection');
-  const link = host.connect('tcp', remote, local?.port || undefined);
+  const link = host.connect('tcp', isIpv6(ip) ? standInFor(network, remote.port) : remote, local?.port || undefined);
+  if (isIpv6(ip)) state.ipv6Clients.add(link.port);
   state.connections.set(link.id, socket);
   socket.link = link;
   socket.local = { ip, port: link.port };
@@ -176,12 +192,15 @@ function disconnect(network: Network, socket: TcpSocket): void {
     if (waiting.link !== undefined) host.setOption(waiting.link, 'linger', 0);
     closeTcp(network, waiting);
   }
-  if (state.listeners.get(port) === socket) {
-    state.listeners.delete(port);
-    host.closePort('tcp', port);
+  if (socket.stage === 'listening') {
+    const others = state.listeners.get(port)?.filter((one) => one !== socket) ?? [];
+    if (others.length === 0) state.listeners.delete(port);
+    else state.listeners.set(port, others);
+    updatePort(network, 'tcp', port, others);
   }
   if (link !== undefined) {
     state.connections.delete(link.id);
+    if (!socket.wasConnected) state.ipv6Clients.delete(link.port);
     host.close(link);
   }
   if (!bound?.port) releasePort(network, socket);

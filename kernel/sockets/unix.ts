@@ -3,7 +3,16 @@
 import { check, fail } from '../calls/errors.ts';
 import { announce, anyEvent, pollEvents } from '../calls/readiness.ts';
 import { optionOf } from './options.ts';
-import { type Network, type NetworkState, newSocket, type Received, takeError, type UnixSocket } from './sockets.ts';
+import {
+  type Enclosures,
+  type Network,
+  type NetworkState,
+  newSocket,
+  type PeerCredentials,
+  type Received,
+  takeError,
+  type UnixSocket,
+} from './sockets.ts';
 
 /** The kernel's own share of the send buffer for each write. */
 const overheadBytes = 768;
@@ -19,6 +28,7 @@ export function makeUnixSocket(state: NetworkState, type: UnixSocket['type']): U
     key: undefined,
     peer: undefined,
     isClosed: false,
+    credentials: undefined,
     received: [],
     unreadByPeerBytes: 0,
     queue: undefined,
@@ -26,11 +36,17 @@ export function makeUnixSocket(state: NetworkState, type: UnixSocket['type']): U
   };
 }
 
-export function makeUnixPair(state: NetworkState, type: UnixSocket['type']): [UnixSocket, UnixSocket] {
+export function makeUnixPair(
+  state: NetworkState,
+  type: UnixSocket['type'],
+  maker: PeerCredentials,
+): [UnixSocket, UnixSocket] {
   const one = makeUnixSocket(state, type);
   const other = makeUnixSocket(state, type);
   one.peer = other;
   other.peer = one;
+  one.credentials = maker;
+  other.credentials = maker;
   return [one, other];
 }
 
@@ -57,11 +73,12 @@ export function bindUnix({ state }: Network, socket: UnixSocket, name: string, k
   state.unixNames.set(key, socket);
 }
 
-export function listenUnix(socket: UnixSocket, backlog: number): void {
+export function listenUnix(socket: UnixSocket, backlog: number, owner: PeerCredentials): void {
   if (socket.type === 'datagram') fail('Operation not supported');
   if (socket.name === '' || socket.peer !== undefined) fail('Invalid argument');
   socket.queue ??= [];
   socket.backlog = backlog;
+  socket.credentials = owner;
 }
 
 /** Returns the first connection that waits, if there is one. */
@@ -74,7 +91,12 @@ export function acceptUnix({ waits }: Network, listener: UnixSocket): UnixSocket
 }
 
 /** Connects to a socket. Returns false if its backlog is full. */
-export function connectUnix({ state, waits }: Network, socket: UnixSocket, to: UnixSocket): boolean {
+export function connectUnix(
+  { state, waits }: Network,
+  socket: UnixSocket,
+  to: UnixSocket,
+  owner: PeerCredentials,
+): boolean {
   if (to.type !== socket.type) fail('Protocol wrong type for socket');
   if (socket.type === 'datagram') {
     checkReceiver(socket, to);
@@ -88,7 +110,10 @@ export function connectUnix({ state, waits }: Network, socket: UnixSocket, to: U
   const accepted = makeUnixSocket(state, socket.type);
   accepted.name = to.name;
   accepted.peer = socket;
+  accepted.credentials = owner;
+  if (to.options.passesCredentials) accepted.options.passesCredentials = 1;
   socket.peer = accepted;
+  socket.credentials = to.credentials;
   to.queue.push(accepted);
   announce(waits, to, pollEvents.in);
   return true;
@@ -107,9 +132,11 @@ export function readUnix(network: Network, socket: UnixSocket, into: Uint8Array,
   const [first] = socket.received;
   if (first === undefined) return socket.type === 'packet' && socket.isReadShut ? { count: 0 } : undefined;
   const { bytes, sender } = first;
+  const { credentials } = first.enclosures;
+  const files = takeFiles(first, peeks);
   into.set(bytes.subarray(0, into.length));
   if (!peeks) dropFirst(network, socket, bytes.length);
-  return { count: Math.min(bytes.length, into.length), size: bytes.length, from: sender.name };
+  return { count: Math.min(bytes.length, into.length), size: bytes.length, from: sender.name, credentials, files };
 }
 
 function readStream(network: Network, socket: UnixSocket, into: Uint8Array, peeks: boolean): Received | undefined {
@@ -119,15 +146,32 @@ function readStream(network: Network, socket: UnixSocket, into: Uint8Array, peek
     check(takeError(socket));
     return socket.isReadShut ? { count: 0 } : undefined;
   }
+  const credentials = socket.options.passesCredentials ? received[0]?.enclosures.credentials : undefined;
   let count = 0;
-  for (const { bytes } of received) {
-    if (count === into.length) break;
-    const part = bytes.subarray(0, into.length - count);
+  let files: Enclosures['files'];
+  // A read ends after a write that has files, and before one from somebody else.
+  for (const piece of received) {
+    if (count === into.length || files !== undefined) break;
+    if (credentials !== undefined && !isSame(credentials, piece.enclosures.credentials)) break;
+    const part = piece.bytes.subarray(0, into.length - count);
     into.set(part, count);
     count += part.length;
+    files = takeFiles(piece, peeks);
   }
   for (let left = peeks ? 0 : count; left > 0;) left -= dropFirst(network, socket, left);
-  return { count, from: peer.name };
+  return { count, from: peer.name, credentials, files };
+}
+
+function isSame(one: PeerCredentials, other: PeerCredentials): boolean {
+  return one.pid === other.pid && one.uid === other.uid && one.gid === other.gid;
+}
+
+/** Returns the files of a write, each with a reference for the reader. */
+function takeFiles(piece: UnixSocket['received'][number], peeks: boolean): Enclosures['files'] {
+  const { credentials, files } = piece.enclosures;
+  if (peeks) for (const file of files ?? []) file.references++;
+  else if (files !== undefined) piece.enclosures = { credentials };
+  return files;
 }
 
 /** Takes up to so many bytes of the first write out of a socket, and returns how many. */
@@ -149,21 +193,29 @@ export function writeUnix(
   network: Network,
   socket: UnixSocket,
   bytes: Uint8Array,
+  enclosures: Enclosures,
   to?: UnixSocket,
 ): number | undefined {
   const bufferBytes = optionOf(socket, 'sendBuffer');
-  if (socket.type !== 'stream') return writeMessage(network, socket, bytes, to);
+  if (socket.type !== 'stream') return writeMessage(network, socket, bytes, enclosures, to);
   const peer = socket.peer ?? fail('Transport endpoint is not connected');
   if (socket.isWriteShut || (peer.isReadShut && bytes.length > 0)) fail('Broken pipe');
   let count = 0;
   while (count < bytes.length) {
     if (socket.unreadByPeerBytes >= bufferBytes) return count || undefined;
-    count += deliver(network, socket, peer, bytes.subarray(count, count + Math.min(pieceBytesMax, bufferBytes >> 1)));
+    const piece = bytes.subarray(count, count + Math.min(pieceBytesMax, bufferBytes >> 1));
+    count += deliver(network, socket, peer, piece, count === 0 ? enclosures : { credentials: enclosures.credentials });
   }
   return count;
 }
 
-function writeMessage(network: Network, socket: UnixSocket, bytes: Uint8Array, to?: UnixSocket): number | undefined {
+function writeMessage(
+  network: Network,
+  socket: UnixSocket,
+  bytes: Uint8Array,
+  enclosures: Enclosures,
+  to?: UnixSocket,
+): number | undefined {
   const bufferBytes = optionOf(socket, 'sendBuffer');
   if (socket.type === 'packet') check(takeError(socket));
   if (socket.type === 'packet' && socket.peer === undefined) fail('Transport endpoint is not connected');
@@ -179,20 +231,28 @@ function writeMessage(network: Network, socket: UnixSocket, bytes: Uint8Array, t
     fail('Connection refused');
   }
   checkReceiver(socket, receiver);
-  if (!receiver.isReadShut) return deliver(network, socket, receiver, bytes);
+  if (!receiver.isReadShut) return deliver(network, socket, receiver, bytes, enclosures);
   // The datagram had taken room in the send buffer.
   announce(network.waits, socket, pollEvents.out);
   return fail('Broken pipe');
 }
 
-function deliver({ waits }: Network, sender: UnixSocket, receiver: UnixSocket, bytes: Uint8Array): number {
-  receiver.received.push({ sender, bytes: new Uint8Array(bytes) });
+function deliver(
+  { waits }: Network,
+  sender: UnixSocket,
+  receiver: UnixSocket,
+  bytes: Uint8Array,
+  enclosures: Enclosures,
+): number {
+  for (const file of enclosures.files ?? []) file.references++;
+  receiver.received.push({ sender, bytes: new Uint8Array(bytes), enclosures });
   sender.unreadByPeerBytes += bytes.length + overheadBytes;
   announce(waits, receiver, pollEvents.in);
   return bytes.length;
 }
 
 function dropAll(network: Network, socket: UnixSocket): void {
+  for (const { enclosures } of socket.received) network.state.undelivered.push(...(enclosures.files ?? []));
   while (socket.received.length > 0) dropFirst(network, socket, Number.POSITIVE_INFINITY);
 }
 

@@ -4,7 +4,7 @@
  * it, but no later sync saves it. Only another write to that page makes it dirty again, with all that it holds.
  */
 
-import { type FileChange, isSync, movedPaths } from './changes.ts';
+import { type FileChange, isSync, movesOf, namesOf } from './changes.ts';
 import { pageBytes, splitAtPages, touchesPage } from './pages.ts';
 import { type CachedChange, writeBackMs } from './power-cut.ts';
 
@@ -56,10 +56,11 @@ export function afterFailedSyncs(all: readonly AttemptedChange[]): {
 /** Returns a change with the pieces that it still carries, in place of its own. */
 function withPieces(one: AttemptedChange, pieces: readonly Piece[]): CachedChange[] {
   const { change } = one;
-  const { path, attributes } = change;
+  const { path, attributes, otherPaths } = change;
+  const names = otherPaths === undefined ? { path } : { path, otherPaths };
   const writes = pieces
     .filter(({ carrier }) => carrier === one)
-    .map(({ at, bytes }) => ({ ...one, change: { do: 'write', path, at, bytes, attributes } as const }));
+    .map(({ at, bytes }) => ({ ...one, change: { do: 'write', ...names, at, bytes, attributes } as const }));
   if (change.do !== 'write') return [...writes, one];
   const isWhole =
     writes.length === pieces.length && pieces[0]?.at === change.at && sizeOf(pieces) === change.bytes.length;
@@ -72,7 +73,7 @@ function sizeOf(pieces: readonly Piece[]): number {
 
 /** A size that ends within a page zeroes the rest of it. */
 function makesDirty(change: FileChange, piece: Piece): boolean {
-  if (change.path !== piece.path) return false;
+  if (!namesOf(change).includes(piece.path)) return false;
   const page = pageOf(piece);
   if (change.do === 'write') return touchesPage({ start: change.at, end: change.at + change.bytes.length }, page);
   return change.do === 'resize' && change.size > page * pageBytes && change.size < (page + 1) * pageBytes;
@@ -80,7 +81,7 @@ function makesDirty(change: FileChange, piece: Piece): boolean {
 
 function isWrittenBy(change: FileChange, piece: Piece): boolean {
   if (change.do === 'syncAll') return true;
-  if (change.path !== piece.path || !(isSync(change) || change.do === 'flush')) return false;
+  if (!namesOf(change).includes(piece.path) || !(isSync(change) || change.do === 'flush')) return false;
   return change.do !== 'sync' || change.range === undefined || touchesPage(change.range, pageOf(piece));
 }
 
@@ -90,7 +91,7 @@ function isRemovedBy(change: FileChange, { path, at }: Piece): boolean {
 }
 
 function follow(change: FileChange, piece: Piece): void {
-  if (change.do === 'rename') piece.path = movedPaths([piece.path], change.path, change.to)[0]?.[1] ?? piece.path;
+  if ('to' in change) piece.path = movesOf([piece.path], change)[0]?.[1] ?? piece.path;
   if (change.do === 'resize' && change.path === piece.path) piece.bytes = piece.bytes.slice(0, change.size - piece.at);
 }
 

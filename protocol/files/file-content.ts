@@ -7,6 +7,8 @@ export interface PagedFile {
   readonly storedBytes: number;
   /** Runs of pages by their number. A page has a character for each byte, and may lack the zeros at its end. */
   readonly extents: Readonly<Record<number, readonly string[]>>;
+  /** In a large file: the extents that have changed lately, which hide those above. So a write copies only a short table. */
+  readonly recent?: Readonly<Record<number, readonly string[]>>;
   /** The parts that have got blocks from `fallocate`. They may lie beyond its end. */
   readonly allocated?: readonly ByteRange[];
 }

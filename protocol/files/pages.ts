@@ -6,14 +6,20 @@ import { type ByteRange, type FileContent, isSizeOnly, type PagedFile, sizeOfCon
 
 export const pageBytes = 4096;
 const pagesPerExtent = 64;
+/** The most extents that a file keeps as `recent`. */
+const recentMax = 16;
 /** Of a larger file, a program that reads text gets only the size. */
 const textBytesMax = 16 * 1024 * 1024;
 
 export const emptyFile: PagedFile = { size: 0, storedBytes: 0, extents: {} };
 
 /** Returns the stored start of a page. The rest of it is zeros. */
-export function pageAt({ extents }: PagedFile, page: number): string {
-  return extents[Math.floor(page / pagesPerExtent)]?.[page % pagesPerExtent] ?? '';
+export function pageAt(file: PagedFile, page: number): string {
+  return extentAt(file, Math.floor(page / pagesPerExtent))?.[page % pagesPerExtent] ?? '';
+}
+
+function extentAt({ extents, recent }: PagedFile, number: number): readonly string[] | undefined {
+  return recent?.[number] ?? extents[number];
 }
 
 /** Cuts a write at the borders of pages. */
@@ -55,6 +61,36 @@ export function withBlocks(file: PagedFile, added: ByteRange): PagedFile {
   return { ...file, allocated: [...allocated.filter((one) => !touching.includes(one)), { start, end }] };
 }
 
+/** Returns a file in which a part reads as zeros, and has no blocks as far as it covers whole pages. */
+export function withHole(file: PagedFile, hole: ByteRange): PagedFile {
+  const pages: [number, string][] = [];
+  for (let page = Math.floor(hole.start / pageBytes); page * pageBytes < Math.min(hole.end, file.size); page++) {
+    const old = pageAt(file, page);
+    const from = Math.max(0, hole.start - page * pageBytes);
+    const rest = old.slice(hole.end - page * pageBytes);
+    if (from < old.length)
+      pages.push([page, old.slice(0, from).padEnd(rest ? old.length - rest.length : 0, '\0') + rest]);
+  }
+  const punched = withPages(file, file.size, pages);
+  const allocated = file.allocated?.flatMap(({ start, end }) => [
+    { start, end: Math.min(end, hole.start) },
+    { start: Math.max(start, hole.end), end },
+  ]);
+  return allocated === undefined
+    ? punched
+    : { ...punched, allocated: allocated.filter(({ start, end }) => start < end) };
+}
+
+/** Returns where the next data or the next hole begins, or else the size of the file. */
+export function nextPlaceOf(file: PagedFile, what: 'data' | 'hole', from: number): number {
+  const first = Math.floor(from / pageBytes);
+  let page = first;
+  if (what === 'hole') while (pageAt(file, page) !== '') page++;
+  else if (pageAt(file, page) === '')
+    page = changedPages(emptyFile, file).find((one) => one > first) ?? Number.POSITIVE_INFINITY;
+  return Math.min(file.size, Math.max(from, page * pageBytes));
+}
+
 /** Returns whether a range has a byte of a page. */
 export function touchesPage({ start, end }: ByteRange, page: number): boolean {
   return start < (page + 1) * pageBytes && page * pageBytes < end;
@@ -74,22 +110,26 @@ function withPages(file: PagedFile, size: number, pages: readonly (readonly [num
   let { storedBytes } = file;
   for (const [page, bytes] of pages) {
     const number = Math.floor(page / pagesPerExtent);
-    const extent = changed[number] ?? [...(file.extents[number] ?? [])];
+    const extent = changed[number] ?? [...(extentAt(file, number) ?? [])];
     changed[number] = extent;
     while (extent.length < page % pagesPerExtent) extent.push('');
     extent[page % pagesPerExtent] = bytes;
     storedBytes += bytes.length - pageAt(file, page).length;
   }
-  const extents = { ...file.extents, ...changed };
+  const recent = { ...file.recent, ...changed };
+  const isKeptApart = size > recentMax * pagesPerExtent * pageBytes && Object.keys(recent).length <= recentMax;
+  const next = isKeptApart
+    ? { size, storedBytes, extents: file.extents, recent }
+    : { size, storedBytes, extents: { ...file.extents, ...recent } };
   const { allocated } = file;
-  return allocated === undefined ? { size, storedBytes, extents } : { size, storedBytes, extents, allocated };
+  return allocated === undefined ? next : { ...next, allocated };
 }
 
 /** Returns the numbers of the pages in which two files differ. */
 export function changedPages(one: PagedFile, other: PagedFile): number[] {
   const pages: number[] = [];
-  for (const number of Object.keys({ ...one.extents, ...other.extents }).map(Number)) {
-    if (one.extents[number] === other.extents[number]) continue;
+  for (const number of Object.keys({ ...one.extents, ...one.recent, ...other.extents, ...other.recent }).map(Number)) {
+    if (extentAt(one, number) === extentAt(other, number)) continue;
     for (let page = number * pagesPerExtent; page < (number + 1) * pagesPerExtent; page++)
       if (pageAt(one, page) !== pageAt(other, page)) pages.push(page);
   }

@@ -10,7 +10,7 @@
 
 import { ownField } from '../copy-object.ts';
 import { plural } from '../text/counts.ts';
-import { applyChange, type FileChange, type FileTable, isSync, movedPaths } from './changes.ts';
+import { applyChange, type FileChange, type FileTable, isSync, moveEntries, movesOf } from './changes.ts';
 import { sizeOfContent } from './file-content.ts';
 import { pageBytes, splitAtPages, touchesPage } from './pages.ts';
 
@@ -113,9 +113,12 @@ export function survivePowerCut(
       for (const piece of kept) applyChange(files, { ...change, ...piece });
       const lost = kept.reduce((rest, { bytes }) => rest - bytes.length, change.bytes.length);
       if (lost > 0) lose(path, lost);
-    } else if (change.do === 'put' && isWhole && change.content !== undefined) lose(path, change.content.length);
+    } else if (change.do === 'put' && isWhole && change.content !== undefined)
+      lose(path, sizeOfContent(change.content));
     else if (change.do === 'put') lossOf(path).undone.push(change.attributes === undefined ? 'remove' : 'create');
-    else if (change.do === 'rename' || change.do === 'resize') lossOf(path).undone.push(change.do);
+    else if (change.do === 'link') lossOf(change.to).undone.push('create');
+    else if (change.do === 'rename' || change.do === 'exchange' || change.do === 'resize')
+      lossOf(path).undone.push(change.do);
   }
   return [...losses.values()].sort((one, other) => other.writes - one.writes);
 }
@@ -138,23 +141,31 @@ function splitWrites(changes: readonly CachedChange[]): Map<FileChange, SplitWri
     for (const piece of unsynced ?? []) if (isSaved(piece)) unsynced?.delete(piece);
     if (unsynced?.size === 0) byPath.delete(path);
   };
+  // The names of one file share its pieces.
+  const remove = (path: string) => {
+    const unsynced = byPath.get(path);
+    byPath.delete(path);
+    if (unsynced !== undefined && !byPath.values().some((other) => other === unsynced)) unsynced.clear();
+  };
   for (const { change, ageMs } of changes) {
     const { path } = change;
     if (change.do === 'write' && ageMs < writeBackMs) {
       const pieces = splitAtPages(change.at, change.bytes);
       const unsynced = byPath.getOrInsertComputed(path, () => new Set<Piece>());
       for (const piece of pieces) unsynced.add(piece);
+      for (const other of change.otherPaths ?? []) byPath.set(other, unsynced);
       writes.set(change, { pieces, unsynced });
-    } else if (change.do === 'rename') {
-      save(change.to);
-      for (const [from, to] of movedPaths(byPath.keys(), path, change.to)) {
-        byPath.set(to, byPath.get(from) as Set<Piece>);
-        byPath.delete(from);
-      }
+    } else if (change.do === 'rename' || change.do === 'exchange') {
+      if (change.do === 'rename') remove(change.to);
+      moveEntries(byPath, movesOf([...byPath.keys()], change));
+    } else if (change.do === 'link') {
+      const unsynced = byPath.get(path);
+      if (unsynced !== undefined) byPath.set(change.to, unsynced);
     } else if (change.do === 'sync') save(path, (piece) => !change.range || touchesPage(change.range, pageOf(piece)));
     else if (change.do === 'syncAll') for (const one of byPath.keys()) save(one);
     else if (change.do === 'resize') save(path, ({ at }) => at >= change.size);
-    else if (change.do === 'put' || change.do === 'flush') save(path);
+    else if (change.do === 'put') remove(path);
+    else if (change.do === 'flush') save(path);
   }
   return writes;
 }

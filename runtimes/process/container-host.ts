@@ -4,12 +4,14 @@ import { kernelRelease, usualMachine } from '../../actors/node/container/app/pro
 import { systemCall } from '../../actors/node/container/system-call.ts';
 import type { WakeTimer } from '../../kernel/calls/waits.ts';
 import type { Host } from '../../kernel/host.ts';
+import type { DnsQuery } from '../../kernel/sockets/dns.ts';
 import type { SocketLink } from '../../kernel/sockets/network-host.ts';
 import type { Network } from '../../kernel/sockets/sockets.ts';
 import type { FileChange } from '../../protocol/files/changes.ts';
 import type { NamedLock } from '../../protocol/files/locks.ts';
 import type { LocksSet } from '../../protocol/messages/container.ts';
 import type { SocketAddress } from '../../protocol/messages/network.ts';
+import { sendDnsQuery } from './network/dns-queries.ts';
 import { noteSent } from './network/start-up.ts';
 import { ageOf, type KernelProcess } from './process-state.ts';
 
@@ -105,6 +107,12 @@ export class ContainerHost implements Host {
   openPort(protocol: SocketLink['protocol'], { ip, port }: SocketAddress) {
     this.#process.listen(port, protocol, ip);
     if (protocol === 'tcp') this.#process.streams.serve(port);
+  }
+  movePort(protocol: SocketLink['protocol'], { ip, port }: SocketAddress) {
+    this.#process.streams.move(port, protocol, ip);
+  }
+  askDns(query: DnsQuery) {
+    if (this.maySend(query.start.length)) sendDnsQuery(this.#process, query);
   }
   closePort(protocol: SocketLink['protocol'], port: number) {
     this.#process.stopListening(port, protocol);

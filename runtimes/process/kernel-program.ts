@@ -4,13 +4,23 @@ import type { BuiltInProgram } from '../../actors/programs/built-in-program.ts';
 import type { Socket } from '../../actors/programs/program.ts';
 import { expire } from '../../kernel/calls/waits.ts';
 import { handleLockReply } from '../../kernel/files/file-locks.ts';
+import { reportKubeletUpdate } from '../../kernel/files/file-watches.ts';
 import { endSync } from '../../kernel/kernel-state.ts';
-import { handleClosed, handleData, handleOpened, handleWritable } from '../../kernel/sockets/arrivals.ts';
+import {
+  handleClosed,
+  handleData,
+  handleDnsAnswer,
+  handleOpened,
+  handleWritable,
+} from '../../kernel/sockets/arrivals.ts';
+import type { DnsQuery } from '../../kernel/sockets/dns.ts';
 import type { WithNote } from '../../protocol/message.ts';
 import type { LocksChecked } from '../../protocol/messages/container.ts';
+import type { NameRefused, NameResolved } from '../../protocol/messages/network.ts';
 import { apiHandlers, isApiNote } from '../api/api-client.ts';
 import { relayRequest } from '../clients/client-layers.ts';
 import { ContainerHost, networkOf } from './container-host.ts';
+import { responseOf } from './network/dns-queries.ts';
 import type { Frame } from './network/frames.ts';
 import { apiClientOf, lookupFrame } from './network/network.ts';
 import type { KernelNote, KernelProcess, UnchangedState } from './process-state.ts';
@@ -33,6 +43,12 @@ export function kernelProgram<State extends UnchangedState>(
     if (protocol === 'tcp') process.state.heard.push({ kind, id });
     step(runtime, process);
   };
+  const takeDnsReply = (process: KernelProcess<State>, event: NameResolved | NameRefused) => {
+    const { dns } = (event.note ?? {}) as { dns?: DnsQuery };
+    if ((process.state as State | undefined)?.hasEnded !== false || dns === undefined) return;
+    handleDnsAnswer(networkOf(process), dns, responseOf(event));
+    step(runtime, process);
+  };
   return {
     ...api,
     name,
@@ -41,6 +57,8 @@ export function kernelProgram<State extends UnchangedState>(
     onStart: (process) => runtime.start(process),
     on: {
       ...api.on,
+      'name.resolved': takeDnsReply,
+      'name.refused': takeDnsReply,
       'locks.checked'(process, { note, body }: WithNote<LocksChecked, { locker: number }>) {
         if ((process.state as State | undefined)?.hasEnded !== false || note.locker === 0) return;
         const { files, waits } = process.state;
@@ -83,7 +101,10 @@ export function kernelProgram<State extends UnchangedState>(
       endSync(process.state, note.synced, note.hasFailed === true);
       step(runtime, process);
     },
-    onFileChanged: (process, path) => step(runtime, process, { kind: 'fileChanged', id: 0, head: path }),
+    onFileChanged(process, path) {
+      reportKubeletUpdate(process.state.files, process.input.config, path);
+      step(runtime, process, { kind: 'fileChanged', id: 0, head: path });
+    },
     // The runtime sends a signal again if its acknowledgement is lost.
     onSignal(process) {
       if (process.state.hasSignal) return;

@@ -134,12 +134,7 @@ describe.skipIf(!hasGo)('a Go program', { timeout: 300_000 }, () => {
     const named = notSimulatedIn(cluster);
     const env = [{ name: 'IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }];
     expect(run(cluster, ['descriptors'], { env })).toEqual(['ok true true', 'true', 'true true']);
-    expect(named).toEqual([
-      'a port for IPv6',
-      'a Unix socket between processes',
-      'a raw IP socket',
-      'multicast or broadcast',
-    ]);
+    expect(named).toEqual(['a raw IP socket', 'multicast or broadcast']);
   });
 
   test('has its network while its own packages are initialized', () => {

@@ -76,6 +76,7 @@ const typeNames = {
   file: 'regular file',
   directory: 'directory',
   socket: 'socket',
+  pipe: 'fifo',
   link: 'symbolic link',
   device: 'character special file',
 };

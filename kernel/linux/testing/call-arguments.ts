@@ -31,6 +31,8 @@ const longs = (...numbers: number[]) => Buffer.from(BigInt64Array.from(numbers, 
 const listOf = (text: string) => text.split(',').filter(Boolean);
 const intsIn = (bytes: Buffer) => Array.from({ length: bytes.length >> 2 }, (_, i) => bytes.readInt32LE(4 * i));
 
+const longsIn = (bytes: Buffer) => Array.from({ length: bytes.length >> 3 }, (_, i) => bytes.readBigInt64LE(8 * i));
+
 /** A number stands for so many bytes, of all values. */
 function bytesOf(text: string): Buffer {
   return /^\d+$/.test(text) ? Buffer.from(Array.from({ length: Number(text) }, (_, i) => i % 251)) : Buffer.from(text);
@@ -105,7 +107,7 @@ function vectorsOf(contents: Buffer[], allocate: Allocate): Required<Argument> {
 function showNames(bytes: Buffer, size: number): string {
   const names = [];
   for (let at = 0; at < size; at += bytes.readUInt16LE(at + 16))
-    names.push(`${bytes.toString('utf8', at + 19, bytes.indexOf(0, at + 19))}:${bytes[at + 18]}`);
+    names.push(`${bytes.toString('latin1', at + 19, bytes.indexOf(0, at + 19))}:${bytes[at + 18]}`);
   return names.sort().join(' ');
 }
 
@@ -115,9 +117,27 @@ function showStatus(bytes: Buffer): string {
   return mode >> 12 === 4 ? mode.toString(8) : `${mode.toString(8)} links ${bytes[16]} size ${bytes.readUInt32LE(48)}`;
 }
 
+function showExtendedStatus(bytes: Buffer): string {
+  return `${bytes.readUInt16LE(28).toString(8)} links ${bytes[16]} size ${bytes.readUInt32LE(40)} written ${longsIn(bytes.subarray(112, 128))}`;
+}
+
+/** Shows the events of inotify: each with its watch, its mask and its name. */
+function showChanges(bytes: Buffer, size: number): string {
+  const events = [];
+  for (let at = 0; at < size; at += 16 + bytes.readInt32LE(at + 12)) {
+    const name = bytes.toString('latin1', at + 16, at + 16 + bytes.readInt32LE(at + 12)).replaceAll('\0', '');
+    events.push(`${bytes.readInt32LE(at)}:${bytes.readUInt32LE(at + 4).toString(16)}:${name}`);
+  }
+  return events.join(' ');
+}
+
 /** By the word before the parenthesis. */
 export const argumentKinds: Readonly<Record<string, Parse>> = {
-  path: (text, allocate) => pointerTo(Buffer.from(`${text}\0`), allocate),
+  /** Each character is one byte. A number after a star repeats the text before that. */
+  path(text, allocate) {
+    const [name = '', count = 1] = text.split('*');
+    return pointerTo(Buffer.from(`${name.repeat(Number(count))}\0`, 'latin1'), allocate);
+  },
   data: (text, allocate) => sized(bytesOf(text), allocate),
   room: (text, allocate) =>
     sized(Buffer.alloc(Number(text)), allocate, (bytes, count) => showBytes(bytes.subarray(0, count))),
@@ -133,6 +153,38 @@ export const argumentKinds: Readonly<Record<string, Parse>> = {
   ints: (text, allocate) =>
     text ? sized(ints(...listOf(text).map(Number)), allocate) : answerOf(16, allocate, (bytes) => intsIn(bytes).join()),
   time: (text, allocate) => pointerTo(longs(...listOf(text).map(Number)), allocate),
+  /** Numbers of 64 bits that the call may change. */
+  longs: (text, allocate) => pointerTo(longs(...listOf(text).map(Number)), allocate, (bytes) => longsIn(bytes).join()),
+  /** A `struct stat`, of which it shows the device number, or else the times of the last access and write. */
+  times: (_, allocate) => pointerTo(Buffer.alloc(144), allocate, (bytes) => longsIn(bytes.subarray(72, 104)).join()),
+  device: (_, allocate) => pointerTo(Buffer.alloc(144), allocate, (bytes) => `${bytes.readUInt32LE(40)}`),
+  extended: (_, allocate) => pointerTo(Buffer.alloc(256), allocate, showExtendedStatus),
+  changes: (text, allocate) => sized(Buffer.alloc(Number(text || 1024)), allocate, showChanges),
+  /** A `struct msghdr` with some data, and descriptors after a semicolon. */
+  passing(text, allocate) {
+    const [data = '', list = ''] = text.split(';');
+    const fds = listOf(list).map(Number);
+    const control = sized(Buffer.concat([longs(16 + 4 * fds.length), ints(1, 1, ...fds)]), allocate).values;
+    return pointerTo(longs(0, 0, ...vectorsOf([bytesOf(data)], allocate).values, ...control, 0), allocate);
+  },
+  /** A `struct msghdr` with room for data, and for control messages. It shows those as numbers of 32 bits. */
+  controlRooms(text, allocate) {
+    const [size = 0, controlSize = 0] = listOf(text).map(Number);
+    const vectors = vectorsOf([Buffer.alloc(size)], allocate);
+    const controlAt = allocate(Buffer.alloc(controlSize));
+    const at = allocate(longs(0, 0, ...vectors.values, controlAt, controlSize, 0));
+    const show = (peek: Peek, count: number) => {
+      const [used = 0, , flags] = intsIn(peek(at + 40, 12));
+      return `${vectors.show(peek, count)} [${intsIn(peek(controlAt, used))}] flags ${flags}`;
+    };
+    return { values: [at], show };
+  },
+  /** Several `struct mmsghdr`, each with some data or so much room. It shows how many bytes each has transferred. */
+  messages(text, allocate) {
+    const headers = listOf(text).map((one) => longs(0, 0, ...vectorsOf([bytesOf(one)], allocate).values, 0, 0, 0, 0));
+    const show = (bytes: Buffer) => headers.map((_, i) => bytes.readInt32LE(64 * i + 56)).join();
+    return sized(Buffer.concat(headers), allocate, show, headers.length);
+  },
   pair: (_, allocate) => pointerTo(ints(0, 0), allocate, (bytes) => intsIn(bytes).join()),
   status: (_, allocate) => pointerTo(Buffer.alloc(144), allocate, showStatus),
   names: (_, allocate) => sized(Buffer.alloc(1024), allocate, showNames),

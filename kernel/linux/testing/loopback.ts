@@ -34,6 +34,13 @@ export abstract class Loopback implements StreamHost {
     this.#ports.set(`${protocol} ${port}`, ip);
   }
 
+  movePort(protocol: SocketLink['protocol'], address: SocketAddress): void {
+    this.openPort(protocol, address);
+  }
+
+  /** No server answers. */
+  askDns(): void {}
+
   closePort(protocol: SocketLink['protocol'], port: number): void {
     this.#ports.delete(`${protocol} ${port}`);
   }

@@ -1,5 +1,6 @@
 /**
- * `node kernel/linux/testing/record.ts` makes the calls of all scripts on Linux, and rewrites their transcripts. With seeds,
+ * `node kernel/linux/testing/record.ts` makes the calls of all scripts on Linux, and rewrites their transcripts, or those of one
+ * file, such as `pipes.txt`. With seeds,
  * such as `100..300`, it writes nothing, and prints where the kernel differs for the scripts that those generate.
  */
 
@@ -46,8 +47,10 @@ function compare(firstSeed: number, lastSeed: number): void {
   process.exitCode = Number(differentCount > 0);
 }
 
-const [firstSeed, lastSeed] = process.argv[2]?.split('..').map(Number) ?? [];
+const [, , argument = ''] = process.argv;
+const [firstSeed, lastSeed] = /^\d/.test(argument) ? argument.split('..').map(Number) : [];
 if (firstSeed !== undefined) compare(firstSeed, lastSeed ?? firstSeed);
 else
   for (const [file, scripts] of new Map([...recordedScripts(), [generatedFile, generateScripts(1, keptSeeds)]]))
-    writeFileSync(join(transcriptFolder, file), formatScripts(record(scripts)));
+    if (argument === '' || argument === file)
+      writeFileSync(join(transcriptFolder, file), formatScripts(record(scripts)));

@@ -1,5 +1,6 @@
 /** Plays a script on the kernel, as a runtime does. Each call has a thread of its own, and time passes after it. */
 
+import { decodeBytes } from '../../../protocol/byte-text.ts';
 import { fail } from '../../calls/errors.ts';
 import { isWait } from '../../calls/waits.ts';
 import type { Host } from '../../host.ts';
@@ -26,7 +27,7 @@ function memoryOf(bytes: Buffer): Memory {
   const absent = () => fail('Function not implemented');
   return {
     read: (at, size) => Buffer.from(view(at, size)),
-    readText: (at) => view(at, bytes.indexOf(0, at - memoryStart) - (at - memoryStart)).toString(),
+    readText: (at) => decodeBytes(view(at, bytes.indexOf(0, at - memoryStart) - (at - memoryStart))),
     fill(at, size, produce) {
       const target = view(at, size);
       const copy = Buffer.alloc(size);

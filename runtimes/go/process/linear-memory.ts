@@ -2,6 +2,7 @@
 
 import { fail } from '../../../kernel/calls/errors.ts';
 import type { MappingRequest, Memory } from '../../../kernel/linux/memory.ts';
+import { decodeBytes } from '../../../protocol/byte-text.ts';
 import { type GoInstance, mappedFrom } from '../wasm/instance.ts';
 import type { Mappings } from './mappings.ts';
 
@@ -27,7 +28,7 @@ export class LinearMemory implements Memory {
   readText(pointer: number): string {
     const at = pointer % 2 ** 32;
     const start = this.#instance.bytes.subarray(at, at + textBytesMax);
-    return start.toString('utf8', 0, start.indexOf(0));
+    return decodeBytes(start.subarray(0, start.includes(0) ? start.indexOf(0) : undefined));
   }
 
   fill(pointer: number, size: number, produce: (into: Buffer) => number): number {

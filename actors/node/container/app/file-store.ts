@@ -21,7 +21,7 @@ import { findWriteError } from '../../../programs/files/required-writes.ts';
 import { systemCall } from '../system-call.ts';
 import { isFull } from './faults.ts';
 import { writeFile } from './file-writes.ts';
-import { fileKeys, imageFilesOf, readContainerFile } from './files.ts';
+import { fileKeys, imageFilesOf, pathsIn, readContainerFile } from './files.ts';
 import type { Kernel } from './kernel.ts';
 import { procFilePaths, readProcFile } from './proc-files.ts';
 import type { AppContainerState } from './state.ts';
@@ -40,7 +40,11 @@ export function fileSystemOf(kernel: Kernel, isBatched = false): FileSystem {
     read: (key) => readContainerFile(state, key) ?? (key.endsWith('\0') ? undefined : readKernelFile(kernel, key)),
     readToken: (key) => readToken(self, key),
     write: (path, content, attributes) => writeFile(self, path, content, attributes, isBatched),
-    keys: (directory = '/') => [...fileKeys(state), ...kernelPathsAt(kernel, directory)],
+    keys(directory) {
+      // The kubelet's files are listed through its links.
+      const isPlain = isBatched && directory !== undefined && !directory.includes('/..');
+      return [...(isPlain ? pathsIn(state, directory) : fileKeys(state)), ...kernelPathsAt(kernel, directory ?? '/')];
+    },
     hasBelow: (path) => hasBelow(state, path) || kernelPathsAt(kernel, path).some((one) => one.startsWith(`${path}/`)),
     versionOf: (path) => versionOf(state, path),
     isExclusive: isBatched,

@@ -1,6 +1,7 @@
 /** A container's files: mounted files, files in the pod's volumes, and files that the container has written. */
 
-import { mountAt, pathsInContainer, volumePathOf } from '../../../../kernel/files/mounts.ts';
+import { joinPath, mountAt, pathsInContainer, volumePathOf } from '../../../../kernel/files/mounts.ts';
+import { addName } from '../../../../kernel/files/page-cache.ts';
 import { accountFiles } from '../../../../kernel/files/users.ts';
 import { ownField } from '../../../../protocol/copy-object.ts';
 import { attributesKey } from '../../../../protocol/files/changes.ts';
@@ -73,6 +74,32 @@ export function fileKeys({ input, written, volumes, fileChanges = [] }: Containe
     }
   }
   return [...keys];
+}
+
+/** Returns the names in each directory of a table of files. Its paths begin at its root. */
+const namesByDirectory = memoizeByObject((files: Readonly<Record<string, unknown>>) => {
+  const names = new Map<string, Set<string>>();
+  for (const key of Object.keys(files)) addName(names, key.startsWith('/') ? key : `/${key}`);
+  return names;
+});
+
+/** Returns a path for each name in a directory, and maybe for some that are gone. It costs no more than they are many. */
+export function pathsIn(
+  { input, volumes, fileChanges = [], scriptFiles }: AppContainerState,
+  directory: string,
+): string[] {
+  const { config } = input;
+  const inVolume = volumePathOf(config, directory);
+  const namesIn = (files: Readonly<Record<string, unknown>> | undefined, path = directory) =>
+    (files && namesByDirectory(files).get(path)) ?? [];
+  const names = [
+    ...(scriptFiles?.names?.get(firstPathOf(config, directory)) ?? []),
+    ...namesIn(config.files),
+    ...namesIn(imageFilesOf(input, directory)),
+    ...(inVolume ? namesIn(ownField(volumes, inVolume.volume), `/${inVolume.path}`) : []),
+  ];
+  const others = [...Object.keys(accountFiles), ...fileChanges.map(({ path }) => path)];
+  return [...names.map((name) => joinPath(directory, name)), ...others];
 }
 
 /** Returns the files that the kubelet and the runtime add to every container. */

@@ -50,6 +50,17 @@ export function listen(
   }
 }
 
+/** Gives an open port of a program another address. */
+export function movePort(self: AppContainerSelf, port: number, protocol: ListenProtocol, ip: string): void {
+  const key = portKey(port, protocol === 'udp');
+  const known = self.state.listeners?.get(key);
+  if (known === undefined) return;
+  const { ip: _, ...rest } = known;
+  const listener: Listener = ip === '0.0.0.0' ? rest : { ...rest, ip };
+  self.state.listeners?.set(key, listener);
+  openPort(self, port, listener);
+}
+
 /** Closes the ports of programs that are meant. Connections that they have accepted stay open, except those of HTTP. */
 export function stopListening(self: AppContainerSelf, isMeant: (owner: Purpose, key: number) => boolean): void {
   const { listeners = [], input } = self.state;

@@ -1,9 +1,10 @@
 /** The system calls that only streams have. */
 
 import { noteRead, reserveRoom, setStreamOption } from '../../../../../kernel/sockets/stream-flow.ts';
-import type { StreamCalls } from '../../../../programs/built-in-program.ts';
+import type { ListenProtocol, StreamCalls } from '../../../../programs/built-in-program.ts';
 import type { Socket } from '../../../../programs/program.ts';
 import type { AppContainerSelf } from '../state.ts';
+import { movePort } from './listeners.ts';
 import { send } from './socket-calls.ts';
 import { leaveBacklog } from './socket-packets.ts';
 import { hostOf } from './stream-host.ts';
@@ -18,6 +19,10 @@ export class ContainerStreams implements StreamCalls {
   serve(port: number): void {
     const listener = this.#self.state.listeners?.get(port);
     if (listener !== undefined) listener.backlog = { count: 0, overflow: [] };
+  }
+
+  move(port: number, protocol: ListenProtocol, ip: string): void {
+    movePort(this.#self, port, protocol, ip);
   }
 
   reserve({ id }: Socket, bytes: number): number {

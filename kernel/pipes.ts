@@ -9,6 +9,7 @@ import type { KnownInode } from './files/file-state.ts';
 import { openFlags, readOnly, writeOnly } from './files/open-flags.ts';
 
 const usualPages = 16;
+export const usualPipeBytes = usualPages * pageBytes;
 /** fs.pipe-max-size */
 const pipeBytesMax = 1024 * 1024;
 

@@ -35,6 +35,10 @@ export function openInode(inode: KnownInode, flags: number): DiskFile {
   return { kind: 'disk', ...newDescription(flags), inode, position: 0 };
 }
 
+function keptOf(flags: number): number {
+  return (flags & ~openingFlags) | openFlags.large;
+}
+
 /** Returns standard input, output and error. */
 export function standardStreams(state: FileState): DiskFile[] {
   const status = { type: 'device', mode: 0o600, uid: 0, gid: 0, size: 0, modifiedMs: 0 } as const;
@@ -64,17 +68,22 @@ export class DiskFiles {
     const tree = this.#tree;
     const flags = given & openFlags.path ? given & pathFlags : given;
     const has = (flag: keyof typeof openFlags) => (flags & openFlags[flag]) !== 0;
-    const kept = (flags & ~openingFlags) | openFlags.large;
     if (has('directory') ? has('create') : has('temporary')) fail('Invalid argument');
     if (has('temporary'))
       return has('access')
-        ? openInode(tree.makeUnnamed(path, mode, !has('exclusive')), kept)
+        ? openInode(tree.makeUnnamed(path, mode, !has('exclusive')), keptOf(flags))
         : fail('Invalid argument');
     const isExclusive = has('create') && has('exclusive');
     const isNew = has('create') && tree.system.find(path, isExclusive || has('noFollow')).inode === undefined;
     if (isNew) tree.make(path, 'file', mode);
     else if (isExclusive) fail('File exists');
-    const inode = tree.find(path, has('noFollow'));
+    return this.reopen(tree.find(path, has('noFollow')), flags, isNew);
+  }
+
+  /** Opens an inode, which need not have a name. Whoever has just made it may do anything. */
+  reopen(inode: KnownInode, flags: number, isNew = false): DiskFile {
+    const tree = this.#tree;
+    const has = (flag: keyof typeof openFlags) => (flags & openFlags[flag]) !== 0;
     const { type } = inode.status;
     const writes = has('access') || has('truncate');
     if (type !== 'directory' && has('directory')) fail('Not a directory');
@@ -82,11 +91,12 @@ export class DiskFiles {
     if (type === 'link') fail('Too many levels of symbolic links');
     if (type === 'socket' || inode.path === '/dev/tty') fail('No such device or address');
     if (type === 'directory' && (writes || has('create'))) fail('Is a directory');
-    if (!isNew && writes) check(tree.system.accessError(path, 'w'));
-    if (!isNew && (flags & openFlags.access) !== writeOnly) check(tree.system.accessError(path, 'r'));
+    if (!isNew && writes) check(tree.system.denialOf({ path: inode.path, inode: inode.status }, 'w'));
+    if (!isNew && (flags & openFlags.access) !== writeOnly)
+      check(tree.system.denialOf({ path: inode.path, inode: inode.status }, 'r'));
     if (has('noAccessTime') && !tree.system.owns(inode.status) && !tree.system.can('FOWNER'))
       fail('Operation not permitted');
-    const file = openInode(inode, kept);
+    const file = openInode(inode, keptOf(flags));
     reportEvent(tree.state, inode, fileEvents.opened);
     file.hasEmptied = !isNew && type === 'file' && has('truncate');
     if (file.hasEmptied) this.resize(inode, 0);

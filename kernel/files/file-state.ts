@@ -86,8 +86,6 @@ export interface FileCaller {
   umask: number;
   /** Undefined while it is the container's user. */
   user: ProcessUser | undefined;
-  /** Whom `access` asks for, if the real IDs are not the effective ones. */
-  realUser?: ProcessUser | undefined;
 }
 
 export interface FileState {

@@ -65,7 +65,7 @@ function intsOf(bytes: Buffer): number[] {
 function claimedCredentials(k: LinuxKernel, values: readonly number[]): PeerCredentials {
   const [pid = 0, uid = 0, gid = 0] = values;
   const { system } = k.tree;
-  const users = [k.user, k.process.realUser];
+  const users = [k.user, k.realUser];
   if (values.length !== 3) fail('Invalid argument');
   const isAllowed =
     (pid === k.process.pid || system.can('SYS_ADMIN')) &&

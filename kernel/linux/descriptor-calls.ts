@@ -3,7 +3,7 @@
 import { pageBytes } from '../../protocol/files/pages.ts';
 import { fail, refuse, restartable } from '../calls/errors.ts';
 import type { CallOutcome } from '../calls/waits.ts';
-import { addDescriptor, descriptorAt, descriptorsMax } from '../descriptors.ts';
+import { addDescriptor, descriptorAt } from '../descriptors.ts';
 import { makeCounter } from '../event-counters.ts';
 import { findConflict, takeLock, unlock } from '../files/file-locks.ts';
 import type { DiskFile, HeldLock } from '../files/file-state.ts';
@@ -61,7 +61,7 @@ export const descriptorCalls: CallTable = {
 /** Gives two new files descriptors, and writes those to an address. */
 export function addPair(k: LinuxKernel, into: number, files: readonly OpenFile[], flags: number): void {
   k.memory.read(into, 8);
-  if (k.process.descriptors.open.size + files.length > descriptorsMax) fail('Too many open files');
+  if (k.process.descriptors.open.size + files.length > k.process.descriptors.limit) fail('Too many open files');
   const descriptors = files.map((file) => k.add(file, (flags & closeOnExec) !== 0));
   k.setInts(into, descriptors);
 }
@@ -75,7 +75,7 @@ function openPipe(k: LinuxKernel, into: number, flags: number): void {
 function duplicate(k: LinuxKernel, fd: number, to: number, flags: number): number {
   const { descriptors } = k.process;
   if (fd === to || flags & ~closeOnExec) fail('Invalid argument');
-  if (to >>> 0 >= descriptorsMax) fail('Bad file descriptor');
+  if (to >>> 0 >= descriptors.limit) fail('Bad file descriptor');
   const file = k.placeAt(fd);
   if (descriptors.open.has(to)) k.close(to);
   return addDescriptor(descriptors, file, flags !== 0, to);
@@ -103,7 +103,7 @@ function fcntl(k: LinuxKernel, fd: number, number: number, value: number): CallO
   switch (command) {
     case 'DUPFD':
     case 'DUPFD_CLOEXEC':
-      if (value >>> 0 >= descriptorsMax) fail('Invalid argument');
+      if (value >>> 0 >= descriptors.limit) fail('Invalid argument');
       return addDescriptor(descriptors, file, command !== 'DUPFD', value);
     case 'GETFD':
       return Number(descriptorAt(descriptors, fd).closesOnExec);

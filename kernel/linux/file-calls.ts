@@ -1,4 +1,4 @@
-/** The calls for the file system: names, sizes, syncs and mappings. */
+/** The calls for the file system: names, sizes and syncs. */
 
 import { encodeBytes } from '../../protocol/byte-text.ts';
 import { check, fail, refuse, restartable } from '../calls/errors.ts';
@@ -11,7 +11,7 @@ import { mountPointsOf } from '../files/mounts.ts';
 import { openFlags } from '../files/open-flags.ts';
 import { workingDirectory } from '../kernel.ts';
 import type { OpenFile } from '../open-files.ts';
-import { hasMetPartner, openNamedPipe, type PipeEnd } from '../pipes.ts';
+import { hasMetPartner, openNamedPipe, type PipeEnd, reopenPipe } from '../pipes.ts';
 import { type CallTable, hint, type LinuxKernel, writeNumber } from './linux-kernel.ts';
 import { checkFlags, inodeAt, inodeOf, isInode, pathAt, pathFlags, subjectAt, subjectOf } from './path-arguments.ts';
 
@@ -62,23 +62,6 @@ export const fileCalls: CallTable = {
   },
   readahead: hint,
 
-  mmap(k, _, length, protection, flags, fd, offset) {
-    // 0x20 is MAP_ANONYMOUS.
-    const file = flags & 0x20 ? undefined : k.diskFileAt(fd, 'No such device');
-    return k.memory.map({ length, protection, flags, file, offset });
-  },
-  mremap: (k, address, length, newLength, flags) => k.memory.remap(address, length, newLength, flags),
-  munmap: (k, address, length) => k.memory.unmap(address, length),
-  msync(k, address, length, flags) {
-    const { inode, offset, pointer } = k.memory.mappingAt(address);
-    const start = offset + address - pointer;
-    // 4 is MS_SYNC.
-    return inode !== undefined && flags & 4 ? k.disk.sync(inode, { start, end: start + length }) : 0;
-  },
-  madvise(k, address, _, advice) {
-    if (advice === 4 && k.memory.mappingAt(address).inode === undefined)
-      refuse(k.host, 'MADV_DONTNEED for private memory');
-  },
   mlock: hint,
   munlock: hint,
   mlockall: hint,
@@ -134,7 +117,11 @@ export const fileCalls: CallTable = {
 function open(k: LinuxKernel, path: string, flags: number, mode: number): OpenFile {
   const file = k.disk.open(path, flags, mode);
   const { inode } = file;
-  if (inode.status.type !== 'pipe' || flags & openFlags.path) return file;
+  const other = inode.status.type === 'device' ? k.openFileAt(inode.path) : undefined;
+  if (other?.kind === 'disk') return k.disk.reopen(other.inode, flags);
+  if (flags & openFlags.path) return file;
+  if (other !== undefined) return other.kind === 'pipe' ? reopenPipe(other, flags) : fail('No such device or address');
+  if (inode.status.type !== 'pipe') return file;
   if (inode.status.maker !== k.host.config.name) k.host.notSimulated('a named pipe between containers');
   return openNamedPipe(k.state.waits, k.state.namedPipes, inode, file.flags);
 }

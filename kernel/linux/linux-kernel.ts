@@ -2,6 +2,7 @@
 
 import { refuse } from '../calls/errors.ts';
 import type { CallOutcome } from '../calls/waits.ts';
+import type { ProcessUser } from '../files/users.ts';
 import { Kernel } from '../kernel.ts';
 import type { OpenFile } from '../open-files.ts';
 import type { Abi } from './abi.ts';
@@ -32,6 +33,11 @@ export abstract class LinuxKernel extends Kernel {
     refuse(this.host, 'waiting with a mask of signals');
   }
 
+  /** The user with the real IDs of the present process, if it can change them. */
+  get realUser(): ProcessUser | undefined {
+    return undefined;
+  }
+
   /** Sends a signal of a file to a process, or to the group whose ID is negated. */
   signalOwner(pid: number, signal: number): void {
     if (Math.abs(pid) === this.process.pid) this.raise(signal);
@@ -43,7 +49,7 @@ export abstract class LinuxKernel extends Kernel {
     if (signals.length > 0) for (const { pid, signal } of signals.splice(0)) this.signalOwner(pid, signal);
   }
 
-  /** Returns the open file that a path stands for, as those in `/proc/self/fd` do. */
+  /** Returns the open file that a path without links stands for, as those in `/proc/PID/fd` do. */
   openFileAt(_path: string): OpenFile | undefined {
     return undefined;
   }

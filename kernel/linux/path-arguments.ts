@@ -24,9 +24,9 @@ export function subjectAt(k: LinuxKernel, fd: number, at: number, flags = 0): Kn
   const isOwn = mayBeEmpty && name === '';
   if (isOwn && (fd | 0) !== workingDirectory) return subjectOf(k.placeAt(fd));
   const path = k.resolve(fd, isOwn ? '.' : name);
-  const isLink = (flags & pathFlags.noFollow) !== 0;
-  const file = isLink ? undefined : k.openFileAt(path);
-  return file === undefined ? k.tree.find(path, isLink) : subjectOf(file);
+  const inode = k.tree.find(path, (flags & pathFlags.noFollow) !== 0);
+  const file = inode.status.type === 'device' ? k.openFileAt(inode.path) : undefined;
+  return file === undefined ? inode : subjectOf(file);
 }
 
 export function isInode(subject: KnownInode | OpenFile): subject is KnownInode {

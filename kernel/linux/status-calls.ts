@@ -138,10 +138,10 @@ function describeMount(k: LinuxKernel, subject: Subject, into: number): void {
 
 function access(k: LinuxKernel, fd: number, at: number, mode: number, flags: number): void {
   const { process } = k;
-  const { user, realUser = user } = process;
+  const { user } = process;
   checkFlags(mode, 7);
   checkFlags(flags, usualFlags | effectiveFlag);
-  if (!(flags & effectiveFlag)) process.user = realUser;
+  if (!(flags & effectiveFlag)) process.user = k.realUser ?? user;
   try {
     const subject = subjectAt(k, fd, at, flags);
     if (isInode(subject)) checkAccess(k.tree, subject, mode);

@@ -4,18 +4,21 @@ import { decodeBytes } from '../../protocol/byte-text.ts';
 import { pageBytes } from '../../protocol/files/pages.ts';
 import { fail } from '../calls/errors.ts';
 import type { KnownInode } from '../files/file-state.ts';
+import type { ProcessUser } from '../files/users.ts';
 import type { Host } from '../host.ts';
 import type { KernelState } from '../kernel-state.ts';
 import type { Abi } from '../linux/abi.ts';
 import type { Memory } from '../linux/memory.ts';
 import { showFile } from '../memory/shared-memory.ts';
 import type { OpenFile } from '../open-files.ts';
+import { realUserOf } from './credentials.ts';
 import { endProcess } from './life-cycle.ts';
 import { saveMappedFile } from './mappings.ts';
+import { unnamedFileAt } from './proc-files.ts';
 import { ProcessKernel } from './process-kernel.ts';
 import type { ProcessTable } from './process-table.ts';
 import type { Processor } from './processor.ts';
-import { changeMask, nextSignalOf, sendSignal, signalFrom } from './signals.ts';
+import { changeMask, kernelSignal, nextSignalOf, sendSignal, signalFrom } from './signals.ts';
 
 export interface ContainerKernelState extends KernelState {
   readonly table: ProcessTable;
@@ -47,6 +50,19 @@ export class ContainerKernel extends ProcessKernel {
 
   override isInterrupted(): boolean {
     return nextSignalOf(this.current) !== undefined;
+  }
+
+  override signalOwner(pid: number, signal: number): void {
+    for (const process of this.table.processes.values())
+      if (process.pid === pid || process.group === -pid) sendSignal(this, process, kernelSignal(signal));
+  }
+
+  override openFileAt(path: string): OpenFile | undefined {
+    return unnamedFileAt(this, path);
+  }
+
+  override get realUser(): ProcessUser {
+    return realUserOf(this.process.credentials);
   }
 
   override maskDuringCall(at: number): void {
@@ -86,20 +102,13 @@ export class ContainerKernel extends ProcessKernel {
 const scratch = Buffer.alloc(2 ** 20);
 const textBytesMax = 2 ** 18;
 
-const absent = () => fail('Function not implemented');
-
-/** The memory of the present thread. Its mappings have calls of their own. */
+/** The memory of the present thread. */
 class ThreadMemory implements Memory {
   readonly #kernel: ProcessKernel;
 
   constructor(kernel: ProcessKernel) {
     this.#kernel = kernel;
   }
-
-  map = absent;
-  remap = absent;
-  unmap = absent;
-  mappingAt = absent;
 
   read(at: number, size: number): Buffer {
     const { processor, thread } = this.#kernel;

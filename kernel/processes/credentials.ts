@@ -45,6 +45,17 @@ export function userOf({ uids, gids, groups, effective, canEscalate }: Credentia
   return { uid: uids[1], gid: gids[1], groups: [gids[1], ...groups], capabilities: effective, canEscalate };
 }
 
+/** Returns the user for whom `access` asks. */
+export function realUserOf({ uids, gids, groups, permitted, canEscalate }: Credentials): ProcessUser {
+  return {
+    uid: uids[0],
+    gid: gids[0],
+    groups: [gids[0], ...groups],
+    capabilities: uids[0] === 0 ? permitted : [],
+    canEscalate,
+  };
+}
+
 export function withUids(old: Credentials, uids: Ids): Credentials {
   const losesAll = old.uids.includes(0) && !uids.includes(0) && !old.keepsCapabilities;
   const permitted = losesAll ? [] : old.permitted;

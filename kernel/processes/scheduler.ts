@@ -7,7 +7,6 @@ import { familyCalls } from './calls/family-calls.ts';
 import { futexCalls } from './calls/futex-calls.ts';
 import { ipcCalls } from './calls/ipc-calls.ts';
 import { memoryCalls } from './calls/memory-calls.ts';
-import { reopeningCalls } from './calls/reopening-calls.ts';
 import { settingCalls } from './calls/setting-calls.ts';
 import { signalCalls } from './calls/signal-calls.ts';
 import { timeCalls } from './calls/time-calls.ts';
@@ -41,7 +40,6 @@ const enter = callEntryWith<ProcessKernel>([
   ipcCalls,
   userCalls,
   settingCalls,
-  reopeningCalls,
 ]);
 
 /** What a call takes in virtual time, so that a loop which polls comes to an end. Computing takes none. */

@@ -24,7 +24,6 @@ function memoryOf(bytes: Buffer): Memory {
       ? fail('Bad address')
       : bytes.subarray(start, start + size);
   };
-  const absent = () => fail('Function not implemented');
   return {
     read: (at, size) => Buffer.from(view(at, size)),
     readText: (at) => decodeBytes(view(at, bytes.indexOf(0, at - memoryStart) - (at - memoryStart))),
@@ -33,10 +32,6 @@ function memoryOf(bytes: Buffer): Memory {
       const copy = Buffer.alloc(size);
       return copy.copy(target, 0, 0, produce(copy));
     },
-    map: absent,
-    remap: absent,
-    unmap: absent,
-    mappingAt: absent,
   };
 }
 

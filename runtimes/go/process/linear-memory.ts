@@ -1,7 +1,7 @@
 /** The memory of a Go program as the kernel sees it: that of its instance, with the mappings above the heap. */
 
 import { fail } from '../../../kernel/calls/errors.ts';
-import type { MappingRequest, Memory } from '../../../kernel/linux/memory.ts';
+import type { Memory } from '../../../kernel/linux/memory.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
 import { type GoInstance, mappedFrom } from '../wasm/instance.ts';
 import type { Mappings } from './mappings.ts';
@@ -33,21 +33,5 @@ export class LinearMemory implements Memory {
 
   fill(pointer: number, size: number, produce: (into: Buffer) => number): number {
     return produce(this.read(pointer, size));
-  }
-
-  map(request: MappingRequest) {
-    return this.#mappings.map(request);
-  }
-
-  remap(pointer: number, length: number, newLength: number, flags: number): number {
-    return this.#mappings.remap(pointer, length, newLength, flags);
-  }
-
-  unmap(pointer: number, length: number): void {
-    this.#mappings.unmap(pointer, length);
-  }
-
-  mappingAt(pointer: number) {
-    return this.#mappings.at(pointer);
   }
 }

@@ -5,14 +5,22 @@
 
 import { fail, refuse } from '../../../kernel/calls/errors.ts';
 import type { Wait } from '../../../kernel/calls/waits.ts';
-import type { KnownInode } from '../../../kernel/files/file-state.ts';
+import type { DiskFile, KnownInode } from '../../../kernel/files/file-state.ts';
 import { openFlags, readWrite, writeOnly } from '../../../kernel/files/open-flags.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
-import type { MappingRequest } from '../../../kernel/linux/memory.ts';
 import { bytesWithBlocks, changedPages, emptyFile, pageBytes, readPages } from '../../../protocol/files/pages.ts';
 import { checkedFrom } from '../wasm/access-checks.ts';
 import { chunkBytes, FatalSignal, type GoInstance, mappedFrom, mappedUntil, Stop } from '../wasm/instance.ts';
 import type { CopiedMapping, GoState } from './state.ts';
+
+/** The arguments of mmap(2). Without a file, it maps zeros. */
+interface MappingRequest {
+  readonly length: number;
+  readonly protection: number;
+  readonly flags: number;
+  readonly file: DiskFile | undefined;
+  readonly offset: number;
+}
 
 /** Databases map gigabytes, and use little of that. Only so much gets addresses. */
 const windowBytesMax = 256 * 1024 * 1024;

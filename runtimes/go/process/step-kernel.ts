@@ -3,15 +3,17 @@
 import { isWait } from '../../../kernel/calls/waits.ts';
 import type { WriteListener } from '../../../kernel/files/disk-files.ts';
 import { genericAbi } from '../../../kernel/linux/generic-abi.ts';
-import { callLinux } from '../../../kernel/linux/linux-calls.ts';
+import { callEntryWith } from '../../../kernel/linux/linux-calls.ts';
 import { LinuxKernel, writeNumber } from '../../../kernel/linux/linux-kernel.ts';
 import type { ContainerHost } from '../../process/container-host.ts';
 import { killedCode } from '../../process/steps.ts';
 import { Exit, type GoInstance } from '../wasm/instance.ts';
 import { LinearMemory } from './linear-memory.ts';
+import { mappingCalls } from './mapping-calls.ts';
 import { Mappings } from './mappings.ts';
 import type { GoState } from './state.ts';
 
+const callLinux = callEntryWith([mappingCalls]);
 const wordValues = 2 ** 32;
 
 export class StepKernel extends LinuxKernel {

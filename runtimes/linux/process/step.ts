@@ -5,7 +5,7 @@ import { taskError } from '../../../actors/programs/start-errors.ts';
 import { pollEvents } from '../../../kernel/calls/readiness.ts';
 import { wake } from '../../../kernel/calls/waits.ts';
 import { readinessOf } from '../../../kernel/open-files.ts';
-import { pipeBytesMax, readPipe, unreadInPipe, writePipe } from '../../../kernel/pipes.ts';
+import { readPipe, unreadInPipe, usualPipeBytes, writePipe } from '../../../kernel/pipes.ts';
 import { ContainerKernel } from '../../../kernel/processes/container-kernel.ts';
 import { endProcess } from '../../../kernel/processes/life-cycle.ts';
 import type { Process, Thread } from '../../../kernel/processes/process-table.ts';
@@ -40,7 +40,7 @@ const crashSignals: readonly number[] = [
   signals.trap,
 ];
 const lastWordsMax = 500;
-const piece = Buffer.alloc(pipeBytesMax);
+const piece = Buffer.alloc(usualPipeBytes);
 
 export class LinuxStep implements Supervisor {
   readonly interleaveMs: number | undefined;
@@ -84,6 +84,7 @@ export class LinuxStep implements Supervisor {
         code: origins.user,
         from: [0, 0],
       });
+    k.sendFileSignals();
     const nextNs = runThreads(k, this, startNs);
     state.wakeNs = Number.isFinite(nextNs) ? Math.max(1, nextNs - state.startedMs * 1e6) : 0;
     this.#passStreams();

@@ -50,7 +50,7 @@ export function statusOf(tree: FileTree, inode: KnownInode): InodeStatus {
   const { uid, gid, modifiedMs, accessedMs = modifiedMs } = status;
   const mount = tree.mountOf(path);
   // Loggers take a device for a terminal.
-  const type = /^\/dev\/std(out|err)$/.test(path) ? 'pipe' : status.type;
+  const type = status.type === 'device' && /^\/dev\/std(out|err)$/.test(path) ? 'pipe' : status.type;
   return {
     device: 1 + mountPointsOf(tree.host.config).indexOf(mount),
     number,

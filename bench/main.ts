@@ -8,6 +8,7 @@ import { printEntrances } from './entrances/main.ts';
 import { flightCases, measureFlightRecorder } from './flight-recorder.ts';
 import { measureGoController } from './go-controller.ts';
 import { printFullSize } from './https/full-size.ts';
+import { printLinuxPrograms } from './linux-programs.ts';
 import { printManyHosts } from './nats/many-hosts.ts';
 import { printManyNodes } from './nats/many-nodes.ts';
 import { printScaleOut } from './nats/scale-out.ts';
@@ -132,6 +133,8 @@ if (requestedRow === 'growth') {
   console.log(JSON.stringify(measureGoController()));
 } else if (requestedRow === 'node') {
   await printNodePrograms(process.argv.slice(3));
+} else if (requestedRow === 'linux') {
+  printLinuxPrograms();
 } else if (requestedRow === 'entrances') {
   process.exitCode = printEntrances(process.argv.slice(3));
 } else if (requestedRow === 'against') {
@@ -156,7 +159,7 @@ if (requestedRow === 'growth') {
   process.stdout.write(JSON.stringify(await benchmarks[requestedRow as RowName]()));
 } else if (requestedRow !== undefined) {
   process.stderr.write(
-    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out [DIST]', 'many-hosts', 'many-nodes', 'full-size', 'flight', 'quiet-day', 'go-controller', 'node', 'entrances', 'against DIST', 'peer', 'pull-requests', 'search', 'search-speed', 'replication', 'servers', 'soak'].join(', ')}\n`,
+    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out [DIST]', 'many-hosts', 'many-nodes', 'full-size', 'flight', 'quiet-day', 'go-controller', 'node', 'linux', 'entrances', 'against DIST', 'peer', 'pull-requests', 'search', 'search-speed', 'replication', 'servers', 'soak'].join(', ')}\n`,
   );
   process.exitCode = 2;
 } else {

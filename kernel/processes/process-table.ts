@@ -52,7 +52,9 @@ export interface Thread {
 /** A timer of setitimer(2), timer_create(2) or timerfd_create(2). */
 export interface IntervalTimer {
   readonly clock: number;
-  /** When it expires next, in ms of the monotonic clock; Infinity while it is not armed. */
+  /** Set if it counts the CPU time of a process or a thread, in place of the monotonic clock. */
+  readonly spender: { readonly cpuNs: number } | undefined;
+  /** When it expires next, in ms; Infinity while it is not armed. */
   at: number;
   intervalMs: number;
   overrun: number;

@@ -16,7 +16,7 @@ import type { ProcessKernel } from './process-kernel.ts';
 import { type Process, readingNsMin, type Thread } from './process-table.ts';
 import type { PendingCall } from './processor.ts';
 import { actionFlags, actionOf, deliverSignals, forceSignal, nextSignalOf, restoreMask } from './signals.ts';
-import { fireTimers, nextTimerNs } from './timers.ts';
+import { fireCpuTimers, fireTimers, nextTimerNs } from './timers.ts';
 
 /** What the runtime adds to a step. */
 export interface Supervisor {
@@ -115,6 +115,7 @@ function runThread(k: ProcessKernel, supervisor: Supervisor, thread: Thread, unt
       thread.cpuNs += clock.nowNs - beforeNs;
       process.cpuNs += clock.nowNs - beforeNs;
       table.unmeasuredWork++;
+      if (process.timers.size > 0) fireCpuTimers(k);
       if (stop.is === 'call') thread.call = stop;
       else if (stop.is === 'fault') forceSignal(k, thread, stop.info);
     }

@@ -22,15 +22,30 @@ export function nextTimerNs({ timers }: ProcessTable): number {
   return Math.round((timers[0]?.at ?? Number.POSITIVE_INFINITY) * 1e6);
 }
 
-export function makeIntervalTimer(clock: number, tells: IntervalTimer['tells']): IntervalTimer {
-  return { clock, at: Number.POSITIVE_INFINITY, intervalMs: 0, overrun: 0, tells };
+export function makeIntervalTimer(
+  clock: number,
+  tells: IntervalTimer['tells'],
+  spender?: IntervalTimer['spender'],
+): IntervalTimer {
+  return { clock, spender, at: Number.POSITIVE_INFINITY, intervalMs: 0, overrun: 0, tells };
 }
 
 /** Sets when a timer expires next, which is never for Infinity. */
 export function setTimer(table: ProcessTable, timer: IntervalTimer, at: number): void {
   if (Number.isFinite(timer.at)) removeTimer(table, timer);
   timer.at = at;
-  if (Number.isFinite(at)) addTimer(table, timer);
+  if (Number.isFinite(at) && timer.spender === undefined) addTimer(table, timer);
+}
+
+/** Returns the time that a timer counts, in ms. */
+export function timeOf({ clock }: ProcessTable, { spender }: IntervalTimer): number {
+  return (spender?.cpuNs ?? clock.nowNs) / 1e6;
+}
+
+/** Handles that the present process has used CPU time. */
+export function fireCpuTimers(k: ProcessKernel): void {
+  for (const timer of k.process.timers.values())
+    if (timer.spender && timer.at <= timeOf(k.table, timer)) fire(k, timer);
 }
 
 export function fireTimers(k: ProcessKernel): void {
@@ -46,7 +61,7 @@ function fire(k: ProcessKernel, timer: IntervalTimer): void {
   const { at, intervalMs, tells } = timer;
   const isClosed = tells !== undefined && 'count' in tells && tells.references === 0;
   const repeats = intervalMs > 0 && !isClosed;
-  const count = repeats ? 1 + Math.max(0, Math.floor((k.host.monotonic() - at) / intervalMs)) : 1;
+  const count = repeats ? 1 + Math.max(0, Math.floor((timeOf(k.table, timer) - at) / intervalMs)) : 1;
   timer.at = Number.POSITIVE_INFINITY;
   if (repeats) setTimer(k.table, timer, at + count * intervalMs);
   if (tells === undefined) return;

@@ -10,7 +10,7 @@ import { awaitReadiness } from '../../transfers.ts';
 import type { ProcessCalls, ProcessKernel } from '../process-kernel.ts';
 import type { IntervalTimer } from '../process-table.ts';
 import { kernelSignal } from '../signals.ts';
-import { makeIntervalTimer, setTimer } from '../timers.ts';
+import { makeIntervalTimer, setTimer, timeOf } from '../timers.ts';
 
 export const clocks = { wall: 0, monotonic: 1, process: 2, thread: 3 } as const;
 /** The wall clock is also that for alarms, a coarse one, and TAI. */
@@ -86,7 +86,8 @@ export const timeCalls: ProcessCalls = {
       fail('Invalid argument');
     const info: SignalInfo = { signal, code: origins.timer, from: [id, 0], value: [low, high] };
     k.setInts(into, [id]);
-    process.timers.set(id, makeIntervalTimer(clock | 0, notice === notices.none ? undefined : { to, info }));
+    const spender = isOfCpu(clock | 0) ? spenderOf(k, clock | 0) : undefined;
+    process.timers.set(id, makeIntervalTimer(clock | 0, notice === notices.none ? undefined : { to, info }, spender));
   },
   timer_settime: (k, id, flags, at, oldAt) => armTimer(k, timerAt(k, id), flags, at, oldAt, 1e9),
   timer_gettime: (k, id, into) => describeTimer(k, timerAt(k, id), into, 1e9),
@@ -131,16 +132,16 @@ function readClock(k: ProcessKernel, clock: number): [seconds: number, ns: numbe
   if (clock > lastClock) fail('Invalid argument');
   const offsetSeconds = wallClocks.includes(clock) ? Math.floor(wallOffsetUs / 1e6) : 0;
   const ns = isOfCpu(clock)
-    ? cpuNsOf(k, clock)
+    ? spenderOf(k, clock).cpuNs
     : nowNs + (wallClocks.includes(clock) ? (wallOffsetUs - offsetSeconds * 1e6) * 1000 : 0);
   return [offsetSeconds + Math.floor(ns / 1e9), ns % 1e9];
 }
 
-function cpuNsOf({ table, process, current }: ProcessKernel, clock: number): number {
+function spenderOf({ table, process, current }: ProcessKernel, clock: number): { cpuNs: number } {
   const id = clock < 0 ? ~(clock >> 3) : 0;
   const isOfThread = clock < 0 ? (clock & 4) !== 0 : clock === clocks.thread;
   const owner = id === 0 ? (isOfThread ? current : process) : (isOfThread ? table.threads : table.processes).get(id);
-  return owner?.cpuNs ?? fail('Invalid argument');
+  return owner ?? fail('Invalid argument');
 }
 
 /** Returns a time in seconds and in parts of a second. */
@@ -173,12 +174,9 @@ function sleep(k: ProcessKernel, at: number, leftAt: number): CallOutcome {
 
 /** Returns a timer of setitimer(2): that of real time, or one of the two of CPU time. */
 function alarmOf({ process }: ProcessKernel, which: number): IntervalTimer {
-  if (which >>> 0 > 2) fail('Invalid argument');
-  const make = () =>
-    makeIntervalTimer(which === 0 ? clocks.monotonic : clocks.process, {
-      to: process,
-      info: kernelSignal(signals.alarm),
-    });
+  // SIGALRM, SIGVTALRM and SIGPROF
+  const info = kernelSignal([signals.alarm, 26, 27][which] ?? fail('Invalid argument'));
+  const make = () => makeIntervalTimer(clocks.monotonic, { to: process, info }, which === 0 ? undefined : process);
   return process.timers.getOrInsertComputed(-1 - which, make);
 }
 
@@ -190,8 +188,8 @@ function timerOfFile(k: ProcessKernel, fd: number): IntervalTimer {
   return (k.fileAt(fd) as TimerFile).timer ?? fail('Invalid argument');
 }
 
-function leftMsOf({ host }: ProcessKernel, { at }: IntervalTimer): number {
-  return at === never ? 0 : Math.max(0.001, at - host.monotonic());
+function leftMsOf({ table }: ProcessKernel, timer: IntervalTimer): number {
+  return timer.at === never ? 0 : Math.max(0.001, timer.at - timeOf(table, timer));
 }
 
 /** Writes `struct itimerval` or `struct itimerspec`. */
@@ -212,10 +210,8 @@ function armTimer(
 ): void {
   const intervalMs = at === 0 ? 0 : timeoutAt(k, at, parts);
   const afterMs = at === 0 ? 0 : timeoutAt(k, at + 16, parts);
-  const dueMs = flags & isAbsolute ? whenClockShows(k, timer.clock, at + 16) : k.host.monotonic() + afterMs;
+  const leftMs = flags & isAbsolute ? whenClockShows(k, timer.clock, at + 16) - k.host.monotonic() : afterMs;
   if (oldAt !== 0) describeTimer(k, timer, oldAt, parts);
-  // Computing takes no time, so such a timer never expires. Profilers and limits on CPU time use them.
-  if (afterMs > 0 && isOfCpu(timer.clock)) k.host.notSimulated('a timer of CPU time', true);
   timer.intervalMs = afterMs === 0 ? 0 : intervalMs;
-  setTimer(k.table, timer, afterMs === 0 || isOfCpu(timer.clock) ? never : dueMs);
+  setTimer(k.table, timer, afterMs === 0 ? never : timeOf(k.table, timer) + leftMs);
 }

@@ -124,11 +124,20 @@ export class LinuxStep implements Supervisor {
       if (error !== undefined && command.number === mainCommand)
         this.#exit = [128, 'StartError', taskError(`error during container init: ${error}`)];
       else if (error !== undefined) endCommand(process, command, 0, error);
-      // It begins with what other containers have written.
-      else if (command.number !== mainCommand && process.input.config.volumes && process.mayFetchVolumes())
-        k.host.fetchVolumes(k.state.waits.woken.pop() as number);
+      else this.#awaitSurroundings(command);
     } else if (command.isCancelled) endProcess(k, command.process, signals.kill);
     if (command.process !== undefined) this.#passInput(command);
+  }
+
+  /** The first command begins with the counters of `/proc`, and a later one with what other containers have written. */
+  #awaitSurroundings({ number }: Command): void {
+    const process = this.#process;
+    const { woken } = this.#state.waits;
+    const note = { synced: woken.slice(-1) };
+    const readsVolumes =
+      number !== mainCommand && process.input.config.volumes !== undefined && process.mayFetchVolumes();
+    if (readsVolumes) process.fetchVolumes(note);
+    if (readsVolumes || (number === mainCommand && process.fetchCounters(note))) woken.pop();
   }
 
   onStop(): boolean {

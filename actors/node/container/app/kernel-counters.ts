@@ -78,7 +78,9 @@ export function storeCgroups(kernel: Kernel, { body, note }: WithNote<CgroupsLis
 export function countersFor(self: AppContainerSelf, path: string): KernelCounters {
   if (!isFresh(self)) {
     const text = `${path} in the container ${self.state.input.config.name} shows the counters of its previous read, or none at first`;
-    reportOmission(self, { name: 'commands', subject: path, text });
+    // Servers read them for their metrics, and have got the first ones before their start.
+    const isMinor = self.state.input.workload.linux !== undefined;
+    reportOmission(self, { name: 'commands', subject: path, text, ...(isMinor && { isMinor }) });
   }
   fetchCounters(self);
   return self.state.counters ?? unmeasured;

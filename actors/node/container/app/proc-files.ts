@@ -150,10 +150,12 @@ const nodeFiles: Readonly<Record<string, KernelFile>> = {
 
 /** The defaults of Linux, and the two that containerd changes in a pod's own network. */
 const sysctls: Readonly<Record<string, KernelFile>> = {
+  'kernel.cap_last_cap': `${capabilityNames.length - 1}`,
   'kernel.hostname': ({ input }) => input.hostname,
   'kernel.msgmax': '8192',
   'kernel.osrelease': kernelRelease,
   'kernel.ostype': 'Linux',
+  'kernel.pid_max': '4194304',
   'kernel.shm_rmid_forced': '0',
   'net.core.somaxconn': '4096',
   'net.ipv4.ip_local_port_range': '32768\t60999',

@@ -80,7 +80,7 @@ function secondsOfRealPgbench(transactions: number): number {
   });
   rmSync(cwd, { recursive: true });
   if (!stdout.includes('finished')) throw new Error(`pgbench has failed: ${stderr}`);
-  const times = stdout.slice(stdout.indexOf('finished')).matchAll(/(\d+)m([\d.]+)s/g);
+  const times = stdout.slice(stdout.indexOf('finished')).matchAll(/\b(\d+)m([\d.]+)s/g);
   return times.reduce((sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds), 0);
 }
 

@@ -2,10 +2,10 @@
 
 import { type Epoll, type Interest, pollEvents } from './calls/readiness.ts';
 import { counterReadiness, type EventCounter } from './event-counters.ts';
-import { type SignalFile, signalReadiness } from './signal-queues.ts';
 import type { DiskFile, Inotify } from './files/file-state.ts';
 import { unreadInInotify } from './files/file-watches.ts';
 import { type PipeEnd, pipeReadiness, unreadInPipe } from './pipes.ts';
+import { type SignalFile, signalReadiness } from './signal-queues.ts';
 import { bytesOf, sizeOfQueue } from './sockets/byte-queue.ts';
 import type { AnySocket } from './sockets/sockets.ts';
 import { tcpReadiness } from './sockets/tcp.ts';

@@ -18,6 +18,8 @@ export interface Mapping extends AddressRange {
   /** Where it begins in its file or its shared memory. */
   readonly offset: number;
   readonly shared?: SharedMemory | undefined;
+  /** Set if it shows that memory only until it writes to a page. */
+  readonly isPrivate?: boolean;
   /** Set if it shares a file that was not opened for writing. */
   readonly isNeverWritten?: boolean;
   /** What a child gets of it, if not a copy. */

@@ -9,6 +9,7 @@ import type { Host } from '../host.ts';
 import type { KernelState } from '../kernel-state.ts';
 import type { Abi } from '../linux/abi.ts';
 import type { Memory } from '../linux/memory.ts';
+import { mappingAt, protections } from '../memory/address-space.ts';
 import { showFile } from '../memory/shared-memory.ts';
 import type { OpenFile } from '../open-files.ts';
 import { realUserOf } from './credentials.ts';
@@ -132,6 +133,9 @@ class ThreadMemory implements Memory {
   fill(at: number, size: number, produce: (into: Buffer) => number): number {
     const { processor, thread } = this.#kernel;
     if (size < 0) fail('Invalid argument');
+    // What a call takes from a file must not be lost.
+    const isWritable = (mappingAt(this.#kernel.process.space, at)?.protection ?? 0) & protections.write;
+    if (size > 0 && !isWritable) fail('Bad address');
     const into = size <= scratch.length ? scratch.subarray(0, size) : Buffer.alloc(Math.min(size, 2 ** 31 - pageBytes));
     const count = produce(into);
     const isWritten =

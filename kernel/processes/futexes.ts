@@ -15,7 +15,9 @@ const robustCountMax = 2048;
 /** Returns what names a futex in every process that has it. */
 export function futexKey({ process: { space } }: ProcessKernel, at: number): string {
   const mapping = mappingAt(space, at);
-  return mapping?.shared ? `${mapping.shared.piece}+${at - mapping.start + mapping.offset}` : `${space.id}:${at}`;
+  return mapping?.shared && !mapping.isPrivate
+    ? `${mapping.shared.piece}+${at - mapping.start + mapping.offset}`
+    : `${space.id}:${at}`;
 }
 
 export function joinQueue({ futexes }: ProcessTable, thread: Thread, key: string, bits: number): void {

@@ -9,7 +9,7 @@ import { findRoom, layout, makeAddressSpace, pageEnd, pageStart, protections } f
 import { afterExec } from './credentials.ts';
 import { type ElfFile, parseElf, segmentHeaderBytes, segmentTypes } from './elf-files.ts';
 import { endProgram } from './life-cycle.ts';
-import { addMapping } from './mappings.ts';
+import { addMapping, mapFile } from './mappings.ts';
 import type { ProcessKernel } from './process-kernel.ts';
 import { addThread, resources, setCredentials } from './process-table.ts';
 import { changeMask, defaultAction, ignoringHandler } from './signals.ts';
@@ -137,7 +137,11 @@ function mapBinary(k: ProcessKernel, binary: Binary, base: number): number {
     const zerosAt = storedBytes > 0 ? pageEnd(storedEnd) : start;
     const end = pageEnd(base + address + bytes);
     if (storedBytes > 0)
-      addMapping(k, { start, end: zerosAt, protection, name: inode.path, offset: pageStart(offset) }, inode);
+      mapFile(
+        k,
+        { start, end: zerosAt, protection, name: inode.path, offset: pageStart(offset), isPrivate: true },
+        inode,
+      );
     if (end > zerosAt) addMapping(k, { start: zerosAt, end, protection, name: '', offset: 0 });
     if (storedBytes > 0 && bytes > storedBytes)
       k.processor.write(k.thread, storedEnd, new Uint8Array(zerosAt - storedEnd));

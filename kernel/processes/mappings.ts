@@ -14,29 +14,31 @@ import {
 } from '../memory/address-space.ts';
 import { collectWrites, makeSharedMemory, type SharedMemory, showFile } from '../memory/shared-memory.ts';
 import type { ProcessKernel } from './process-kernel.ts';
-import type { Backing } from './processor.ts';
 
-/** Adds a mapping in place of whatever is there. It has zeros, its shared memory, or a private copy of a file. */
-export function addMapping(k: ProcessKernel, mapping: Mapping, copied?: KnownInode): void {
-  const { shared, offset, protection } = mapping;
-  const map = (backing?: Backing) => k.processor.map(k.thread, mapping, protection, backing);
-  if (shared !== undefined) {
-    shared.isWritten ||= (protection & protections.write) !== 0;
-    map({ from: shared.piece, offset, isShared: true });
-  } else if (copied === undefined) map();
-  else if (copied.status.source !== undefined) map({ from: copied.status.source, offset, isShared: false });
-  else {
-    const copy = makeSharedMemory(k.processor.shared, false);
-    saveMappedFile(k, copied);
-    showFile(k.processor.shared, copy, copied.content);
-    map({ from: copy.piece, offset, isShared: false });
-    k.processor.shared.free(copy.piece);
-  }
+/** Adds a mapping of a file. No process can change a file of the image itself, so most of those need no shared memory. */
+export function mapFile(k: ProcessKernel, mapping: Mapping, inode: KnownInode): void {
+  const { source } = inode.status;
+  if (source !== undefined && (mapping.isPrivate || mapping.isNeverWritten)) addMapping(k, mapping, source);
+  else addMapping(k, { ...mapping, shared: sharedMemoryOf(k, inode) });
+}
+
+/** Adds a mapping in place of whatever is there. It has its shared memory, or a real file, or zeros. */
+export function addMapping(k: ProcessKernel, mapping: Mapping, source?: string): void {
+  const { shared, offset, protection, isPrivate } = mapping;
+  const from = shared?.piece ?? source;
+  noteProtection(mapping, protection);
+  const backing = from === undefined ? undefined : { from, offset, isShared: shared !== undefined && !isPrivate };
+  k.processor.map(k.thread, mapping, protection, backing);
   k.table.unmeasuredWork += protection & protections.write ? (mapping.end - mapping.start) / pageBytes : 0;
   releaseAll(
     k,
     replaceMappings(k.process.space, mapping, () => [mapping]),
   );
+}
+
+/** Notes that the program may write to shared memory from now on. */
+export function noteProtection({ shared, isPrivate }: Mapping, protection: number): void {
+  if (shared !== undefined && !isPrivate && protection & protections.write) shared.isWritten = true;
 }
 
 export function removeMappings(k: ProcessKernel, range: AddressRange): void {
@@ -54,13 +56,12 @@ export function releaseSpace(k: ProcessKernel, space: AddressSpace): void {
     );
 }
 
-/** Returns the memory that all shared mappings of a file have. @throws CallFailure */
-export function sharedMemoryOf(k: ProcessKernel, inode: KnownInode): SharedMemory {
+/** Returns the memory that all mappings of a file have. @throws CallFailure */
+function sharedMemoryOf(k: ProcessKernel, inode: KnownInode): SharedMemory {
   return k.table.sharedFiles.getOrInsertComputed(inode, () => {
     // This makes a file of the image the container's own.
     if (inode.status.source !== undefined) k.tree.edit(inode, { do: 'resize', size: inode.status.size });
-    const isCounted = isInMemory(k.host.config, inode.path) || !inode.isLinked;
-    const shared = makeSharedMemory(k.processor.shared, isCounted, inode);
+    const shared = makeSharedMemory(k.processor.shared, isInMemory(k.host.config, inode.path), inode);
     showFile(k.processor.shared, shared, inode.content);
     return shared;
   });

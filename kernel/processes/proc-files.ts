@@ -204,9 +204,9 @@ function describeLimits({ process }: Subject): string {
 
 function describeMappings({ process: { space } }: Subject): string {
   const hex = (number: number) => number.toString(16).padStart(8, '0');
-  const lines = space.mappings.map(({ start, end, protection, shared, offset, name }) => {
+  const lines = space.mappings.map(({ start, end, protection, shared, isPrivate, offset, name }) => {
     const letters = [...'rwx'].map((letter, bit) => (protection & (1 << bit) ? letter : '-')).join('');
-    const head = `${hex(start)}-${hex(end)} ${letters}${shared ? 's' : 'p'} ${hex(name.startsWith('/') ? offset : 0)} 00:00 0 `;
+    const head = `${hex(start)}-${hex(end)} ${letters}${shared && !isPrivate ? 's' : 'p'} ${hex(name.startsWith('/') ? offset : 0)} 00:00 0 `;
     return name === '' ? `${head}\n` : `${head.padEnd(73)}${name}\n`;
   });
   return lines.join('');

@@ -10,7 +10,7 @@ import type { SharedMemory } from '../memory/shared-memory.ts';
 import type { OpenFile } from '../open-files.ts';
 import { type SignalFile, type SignalInfo, signals } from '../signal-queues.ts';
 import { type Credentials, userOf } from './credentials.ts';
-import type { Clock, PendingCall, SignalStack } from './processor.ts';
+import type { PendingCall, SignalStack, ThreadClock } from './processor.ts';
 
 /** `struct sigaction`. A handler of 0 is the default action, and 1 ignores the signal. */
 export interface SignalAction {
@@ -124,7 +124,7 @@ export interface IpcObject extends Waitable {
 }
 
 export interface ProcessTable {
-  readonly clock: Clock;
+  readonly clock: ThreadClock;
   /** By their ids, with the processes that have ended and are not waited for yet. */
   readonly processes: Map<number, Process>;
   readonly threads: Map<number, Thread>;

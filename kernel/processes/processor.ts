@@ -6,7 +6,7 @@ import type { SharedPages } from '../memory/shared-memory.ts';
 import type { SignalInfo } from '../signal-queues.ts';
 
 /** The time that a running thread reads without a call. Each reading adds `readingNs`. */
-export interface Clock {
+export interface ThreadClock {
   /** The monotonic time of the node. */
   nowNs: number;
   readingNs: number;
@@ -20,7 +20,7 @@ export interface PendingCall {
 }
 
 /** Why a thread has stopped. */
-export type Stop =
+export type ThreadStop =
   | ({ readonly is: 'call' } & PendingCall)
   | { readonly is: 'fault'; readonly info: SignalInfo }
   /** It has read the clock for as long as it may. */
@@ -69,7 +69,7 @@ export interface Processor {
   clone(parent: number, child: number, sharesMemory: boolean): void;
   /** Memory ends with its last thread. */
   end(thread: number): void;
-  run(thread: number, clock: Clock): Stop;
+  run(thread: number, clock: ThreadClock): ThreadStop;
 
   getRegister(thread: number, name: 'stack' | 'threadPointer' | 'instruction'): number;
   setRegister(thread: number, name: 'stack' | 'threadPointer' | 'instruction' | 'result', value: number): void;

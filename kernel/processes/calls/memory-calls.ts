@@ -21,7 +21,7 @@ import {
   replaceMappings,
 } from '../../memory/address-space.ts';
 import { makeSharedMemory } from '../../memory/shared-memory.ts';
-import { addMapping, removeMappings, saveMappedFile, sharedMemoryOf } from '../mappings.ts';
+import { addMapping, mapFile, noteProtection, removeMappings, saveMappedFile } from '../mappings.ts';
 import type { ProcessCalls, ProcessKernel } from '../process-kernel.ts';
 import { resources } from '../process-table.ts';
 
@@ -73,9 +73,8 @@ export const memoryCalls: ProcessCalls = {
     if (isNeverWritten && protection & protections.write) fail('Permission denied');
     const range = placeMapping(k, wish, pageEnd(length), flags);
     const mapping = { ...range, protection, name: file?.inode.path ?? '', offset: file ? offset : 0, isNeverWritten };
-    // No process can change a file of the image itself.
-    if (!isShared || (isNeverWritten && file.inode.status.source !== undefined)) addMapping(k, mapping, file?.inode);
-    else if (file !== undefined) addMapping(k, { ...mapping, shared: sharedMemoryOf(k, file.inode) });
+    if (file !== undefined) mapFile(k, { ...mapping, isPrivate: !isShared }, file.inode);
+    else if (!isShared) addMapping(k, mapping);
     else {
       const shared = makeSharedMemory(k.processor.shared, true);
       k.processor.shared.resize(shared.piece, pageEnd(length));
@@ -91,7 +90,7 @@ export const memoryCalls: ProcessCalls = {
     const old = mappingsIn(k.process.space, range);
     if (writes && old.some(({ isNeverWritten }) => isNeverWritten)) fail('Permission denied');
     if (old.every((one) => one.protection === protection)) return;
-    for (const { shared } of old) if (shared && writes) shared.isWritten = true;
+    for (const mapping of old) noteProtection(mapping, protection);
     replaceMappings(k.process.space, range, (parts) => parts.map((one) => ({ ...one, protection })));
     k.processor.protect(k.thread, range, protection);
   },
@@ -117,7 +116,7 @@ export const memoryCalls: ProcessCalls = {
     for (const mapping of mappingsIn(k.process.space, mappedRange(k, start, length))) {
       const inode = mapping.shared?.inode;
       // 4 is MS_SYNC.
-      if (inode === undefined || !(flags & 4)) continue;
+      if (inode === undefined || mapping.isPrivate || !(flags & 4)) continue;
       saveMappedFile(k, k.tree.refresh(inode));
       const shift = mapping.offset - mapping.start;
       const synced = {
@@ -202,7 +201,7 @@ function remap(k: ProcessKernel, start: number, length: number, newLength: numbe
   const last = mappingsIn(space, kept).at(-1) as Mapping;
   const grows = added.end > added.start;
   if (grows && last.shared === undefined && last.name.startsWith('/'))
-    refuse(k.host, 'a private mapping of a file that grows', noMemory);
+    refuse(k.host, 'a mapping of a file of the image that grows', noMemory);
   const moves = isFixed || (grows && !isFree(space, added));
   if ((moves && flags === 0) || !fitsLimit(k, added)) fail(noMemory);
   const shift = moves ? placeMapping(k, isFixed ? to : 0, size, isFixed ? mapFlags.fixed : 0).start - start : 0;

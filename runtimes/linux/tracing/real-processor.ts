@@ -3,7 +3,7 @@
 import { type SavedObject, SavesItself } from '../../../engine/saves-itself.ts';
 import { x86Abi } from '../../../kernel/linux/x86-64-abi.ts';
 import { type AddressRange, protections } from '../../../kernel/memory/address-space.ts';
-import type { Backing, Clock, Processor, SignalFrame } from '../../../kernel/processes/processor.ts';
+import type { Backing, Processor, SignalFrame, ThreadClock } from '../../../kernel/processes/processor.ts';
 import { pageBytes } from '../../../protocol/files/pages.ts';
 import { features, findPatches, type Patch } from './cpuid.ts';
 import { firstProcess } from './first-process.ts';
@@ -105,7 +105,7 @@ export class RealProcessor extends SavesItself implements Processor {
     this.#bytesAtMost = Number.POSITIVE_INFINITY;
   }
 
-  run(id: number, clock: Clock) {
+  run(id: number, clock: ThreadClock) {
     const thread = this.#thread(id);
     const { tracee } = thread.memory;
     const stop = runThread(thread, clock);

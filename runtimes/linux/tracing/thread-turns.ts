@@ -1,6 +1,6 @@
 /** One turn of a thread: it runs its own code, with the virtual clock and the fixed processor, until it needs the kernel. */
 
-import type { Clock, Stop } from '../../../kernel/processes/processor.ts';
+import type { ThreadClock, ThreadStop } from '../../../kernel/processes/processor.ts';
 import { signals } from '../../../kernel/signal-queues.ts';
 import { bringHere } from './cores.ts';
 import { describeProcessor, replacedCpuid } from './cpuid.ts';
@@ -19,7 +19,7 @@ const wallClocks = [0, 5];
 /** The wall clock's offset that the shared page has. */
 let shownOffsetUs = 0;
 
-export function runThread(thread: ThreadContext, clock: Clock): Stop {
+export function runThread(thread: ThreadContext, clock: ThreadClock): ThreadStop {
   const { memory, registers } = thread;
   const { tracee } = memory;
   const { ints, bytes } = firstProcess().shared;
@@ -46,7 +46,7 @@ export function runThread(thread: ThreadContext, clock: Clock): Stop {
   }
 }
 
-function callOf(registers: Int32Array): Stop {
+function callOf(registers: Int32Array): ThreadStop {
   return {
     is: 'call',
     number: getWord(registers, places.call),
@@ -55,7 +55,7 @@ function callOf(registers: Int32Array): Stop {
 }
 
 /** Returns undefined if the thread just goes on. */
-function handleSignal(thread: ThreadContext, signal: number, clock: Clock): Stop | undefined {
+function handleSignal(thread: ThreadContext, signal: number, clock: ThreadClock): ThreadStop | undefined {
   const info = { signal, ...thread.memory.tracee.getSignal() };
   // What somebody outside has sent is not for the program.
   if (!faults.includes(signal) || info.code <= 0) return undefined;
@@ -63,7 +63,7 @@ function handleSignal(thread: ThreadContext, signal: number, clock: Clock): Stop
 }
 
 /** Answers `cpuid`, `rdtsc` and `rdtscp`, whose counter has the virtual time. Returns false for any other instruction. */
-function emulate(thread: ThreadContext, clock: Clock): boolean {
+function emulate(thread: ThreadContext, clock: ThreadClock): boolean {
   const { registers, memory } = thread;
   const at = getWord(registers, places.rip);
   const code = memory.tracee.peek(at, 3).toString('hex');

@@ -9,6 +9,7 @@ export const imagePackages = [
   'php-cli',
   'php-mysql',
   'postgresql',
+  'python3',
   'redis-server',
   'tzdata',
 ];

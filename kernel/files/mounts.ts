@@ -144,7 +144,8 @@ export function mountTable(config: ContainerConfig): string {
 
 /** Returns whether a path is in /proc or /sys. Programs read those for their metrics, and go on if a file is missing. */
 export function isKernelFile(path: string): boolean {
-  return /^\/(proc|sys)\//.test(path);
+  // A node without SELinux lacks its folder, for which every tool of coreutils looks.
+  return /^\/(proc|sys)\//.test(path) && path !== '/sys/fs/selinux';
 }
 
 /** Returns the directory of a path. */

@@ -32,6 +32,7 @@ const mapFlags = {
   anonymous: 0x20,
   low: 0x40,
   huge: 0x4_0000,
+  sync: 0x8_0000,
   exactly: 0x10_0000,
 } as const;
 const remapFlags = { mayMove: 1, fixed: 2 } as const;
@@ -67,6 +68,8 @@ export const memoryCalls: ProcessCalls = {
     const isShared = (flags & mapFlags.shared) !== 0;
     const file = flags & mapFlags.anonymous ? undefined : mappedFile(k, fd);
     if (length <= 0 || offset % pageBytes !== 0 || (flags & mapFlags.kinds) === 0) fail('Invalid argument');
+    // No disk is persistent memory, which a program need not sync.
+    if (flags & mapFlags.sync && (flags & mapFlags.kinds) === mapFlags.kinds) fail('Operation not supported');
     // The node has no huge pages.
     if (flags & mapFlags.huge) fail(noMemory);
     const isNeverWritten = isShared && file !== undefined && (file.flags & openFlags.access) !== readWrite;

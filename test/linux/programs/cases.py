@@ -123,6 +123,7 @@ def shared_memory():
     print(counter.value)
     with tempfile.NamedTemporaryFile() as file:
         file.truncate(5000)
+        print('MAP_SYNC', attempt(mmap.mmap, file.fileno(), 5000, 0x8_0003))
         with mmap.mmap(file.fileno(), 5000) as view:
             view[4095:4098] = b'abc'
             view.resize(20_000)

@@ -124,6 +124,7 @@ const nodeFiles: Readonly<Record<string, KernelFile>> = {
       { length: cores },
       (_, i) => `processor\t: ${i}\nmodel name\t: Simulated CPU\ncore id\t\t: ${i}\ncpu cores\t: ${cores}\n`,
     ),
+  filesystems: 'nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\nnodev\tcgroup2\n\text4\nnodev\toverlay',
   loadavg: ({ counters }) => {
     const { loads, nodeProcesses } = counters();
     return `${[0, 1, 2].map((i) => (loads[i] ?? 0).toFixed(2)).join(' ')} 1/${nodeProcesses} 1`;
@@ -148,11 +149,22 @@ const nodeFiles: Readonly<Record<string, KernelFile>> = {
   version: `Linux version ${kernelRelease} #1 SMP`,
 };
 
+/** What servers ask `/sys` about their machine. */
+const machineFiles: Readonly<Record<string, KernelFile>> = {
+  'devices/system/clocksource/clocksource0/current_clocksource': 'tsc',
+  'devices/system/cpu/online': coreList,
+  'devices/system/cpu/possible': coreList,
+  'devices/system/cpu/present': coreList,
+  'kernel/mm/transparent_hugepage/enabled': 'always madvise [never]',
+  'kernel/mm/transparent_hugepage/hpage_pmd_size': '2097152',
+};
+
 /** The defaults of Linux, and the two that containerd changes in a pod's own network. */
 const sysctls: Readonly<Record<string, KernelFile>> = {
   'kernel.cap_last_cap': `${capabilityNames.length - 1}`,
   'kernel.hostname': ({ input }) => input.hostname,
   'kernel.msgmax': '8192',
+  'kernel.ngroups_max': '65536',
   'kernel.osrelease': kernelRelease,
   'kernel.ostype': 'Linux',
   'kernel.pid_max': '4194304',
@@ -184,6 +196,7 @@ const kernelFiles: ReadonlyMap<string, KernelFile> = new Map([
   ...placeFiles(processFiles, (name) => `/proc/1/${name}`),
   ...placeFiles(processFiles, (name) => `/proc/self/${name}`),
   ...placeFiles(nodeFiles, (name) => `/proc/${name}`),
+  ...placeFiles(machineFiles, (name) => `/sys/${name}`),
   ...placeFiles(sysctls, sysctlPath),
 ]);
 

@@ -1,20 +1,25 @@
-/** The `ca.crt` of a service account in a cluster without a gateway, which has no authority to publish. */
+/** The authority of the certificate that the API server shows to the programs in pods. */
 
 import { accountFolder } from '../../protocol/messages/tokens.ts';
 
-/** A certificate that never expires, and whose key nobody has. Requests to the API use no TLS, so it verifies nothing. */
-const certificate = `-----BEGIN CERTIFICATE-----
-MIIBLTCB1KADAgECAgEBMAoGCCqGSM49BAMCMBUxEzARBgNVBAMMCmt1YmVybmV0
-ZXMwIBcNNzAwMTAxMDAwMDAwWhgPOTk5OTEyMzEwMDAwMDBaMBUxEzARBgNVBAMM
-Cmt1YmVybmV0ZXMwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAAQwgIB7+2WNrlf1
-KxNNFDrpbOnCrLFzF8RmLajlD+QdJQVD9AWrfNombNpcg9FoCsohhbfZO2hXChFM
-DjF3fE2UoxMwETAPBgNVHRMBAf8EBTADAQH/MAoGCCqGSM49BAMCA0gAMEUCIEP/
-YRccja2eyHEDPxitCo3X8r1iOCWIh5gOe3+DzskvAiEAij+AK3uIx+Zl0TSAWe25
-aCrak59FdMLZduH42Pki8Bk=
+/** It never expires. Its key is no secret (`runtimes/api/certificate.ts`), so nothing outside of a pod may trust it. */
+export const authorityCertificate = `-----BEGIN CERTIFICATE-----
+MIIBcDCCARegAwIBAgIBATAKBggqhkjOPQQDAjAfMR0wGwYDVQQDDBRzaW11bGF0
+ZWQta3ViZXJuZXRlczAgFw03MDAxMDEwMDAwMDBaGA85OTk5MTIzMTAwMDAwMFow
+HzEdMBsGA1UEAwwUc2ltdWxhdGVkLWt1YmVybmV0ZXMwWTATBgcqhkjOPQIBBggq
+hkjOPQMBBwNCAATrdwmq0nt8BlOQhENmBJIThNoBLZbouLgA7WMrSdpjlEa+v1aZ
+2ASR9KnCtd6H/mdP4QnqHxOZKiSY6g3WuLVvo0IwQDAPBgNVHRMBAf8EBTADAQH/
+MA4GA1UdDwEB/wQEAwIChDAdBgNVHQ4EFgQUJc1S5z3ra572oagyR/IsCHwjigIw
+CgYIKoZIzj0EAwIDRwAwRAIgPC1sViEj0ZuoHrbCx+caeZLAVzz3Kdo9W3/PSqha
+KHgCIEzJAwHNm/1nVgss+o41+TWUNNUSdLJ7/Vjt9RdiHzvd
 -----END CERTIFICATE-----
 `;
 
-/** Returns the text of a mounted file. A client must be able to parse `ca.crt`, so an empty one gets a certificate. */
-export function withAuthority(path: string, text: string | undefined): string | undefined {
-  return text === '' && path === `${accountFolder}/ca.crt` ? certificate : text;
+/**
+ * Returns the text of a mounted file. A cluster without a gateway publishes an empty `ca.crt`, which gets this authority.
+ * A program that `usesTls` for the API gets it in any case.
+ */
+export function withAuthority(path: string, text: string | undefined, usesTls: boolean): string | undefined {
+  const isAuthority = path.startsWith(`${accountFolder}/`) && path.endsWith('/ca.crt');
+  return isAuthority && text !== undefined && (text === '' || usesTls) ? text.replace(/[^\n]$/, '$&\n') + authorityCertificate : text;
 }

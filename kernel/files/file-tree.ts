@@ -95,7 +95,8 @@ export class FileTree {
     if (status.type !== 'file' || (volume ?? status.source) !== undefined || !(isReadOnly || type === 'proc'))
       return this.#load(inode, status);
     // The kubelet replaces its files, and the kernel makes its own anew. Who has one open keeps what it had.
-    const content = pagesOf(withAuthority(given, this.system.read(given)) ?? '');
+    const usesTls = this.system.store.realImage !== undefined;
+    const content = pagesOf(withAuthority(path, this.system.read(given), usesTls) ?? '');
     return { ...inode, isLinked: false, isCopy: true, status: { ...status, size: content.size }, content };
   }
 

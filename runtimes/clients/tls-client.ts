@@ -5,11 +5,7 @@
 
 import {
   constants,
-  createECDH,
   createHash,
-  createPrivateKey,
-  createPublicKey,
-  diffieHellman,
   verify,
   X509Certificate,
 } from 'node:crypto';
@@ -18,6 +14,7 @@ import { decodeBytes, encodeBytes } from '../../protocol/byte-text.ts';
 import type { TlsExpectation } from '../../protocol/messages/egress.ts';
 import { FieldReader, numberOf, prefixed } from './byte-fields.ts';
 import { findCertificateError } from './server-certificate.ts';
+import { alerts, extension, extensions, groups, handshakes, publicKeyOf, sharedSecretOf, signedContentOf } from './tls-handshake.ts';
 import {
   contentTypes,
   finishedOf,
@@ -31,18 +28,6 @@ import {
   suites,
 } from './tls-records.ts';
 
-const handshakes = {
-  clientHello: 1,
-  serverHello: 2,
-  certificate: 11,
-  certificateRequest: 13,
-  certificateVerify: 15,
-  finished: 20,
-  keyUpdate: 24,
-};
-const extensions = { serverName: 0, groups: 10, signatures: 13, protocols: 16, versions: 43, keyShare: 51 };
-const groups = { p256: 23, x25519: 29 };
-const alerts = { closeNotify: 0, handshakeFailure: 40, badCertificate: 42, protocolVersion: 70, noProtocol: 120 };
 /** As Go names them. */
 const alertTexts: Readonly<Record<number, string>> = {
   40: 'handshake failure',
@@ -65,10 +50,6 @@ const signatureHashes = new Map([
 ]);
 /** Those that only certificates may have: RSA by PKCS #1. */
 const certificateSignatures = [0x0401, 0x0501, 0x0601];
-/** What comes before a raw key in DER. */
-const privateKeyPrefix = Buffer.from('302e020100300506032b656e04220420', 'hex');
-const publicKeyPrefix = Buffer.from('302a300506032b656e032100', 'hex');
-
 interface TlsState {
   readonly expected: TlsExpectation;
   readonly nowMs: number;
@@ -165,23 +146,11 @@ function sendMessage(state: TlsState, type: number, body: Uint8Array): Uint8Arra
   return recordsOf(state.writing, contentTypes.handshake, message);
 }
 
-function x25519Of({ key }: TlsState) {
-  return createPrivateKey({ key: Buffer.concat([privateKeyPrefix, key]), format: 'der', type: 'pkcs8' });
-}
-
-function p256Of({ key }: TlsState) {
-  const exchange = createECDH('prime256v1');
-  exchange.setPrivateKey(key);
-  return exchange;
-}
-
 /** It has a key for each group that it offers, so no server asks for another hello. */
 function helloOf(state: TlsState): Uint8Array {
   const { serverName } = state.expected;
   const list = (numbers: Iterable<number>) => prefixed(2, ...[...numbers].map((one) => numberOf(2, one)));
-  const extension = (type: number, body: Uint8Array) => Buffer.concat([numberOf(2, type), prefixed(2, body)]);
-  const x25519 = Buffer.from(x25519Of(state).export({ format: 'jwk' }).x ?? '', 'base64url');
-  const shares = [extension(groups.x25519, x25519), extension(groups.p256, p256Of(state).getPublicKey())];
+  const shares = [groups.x25519, groups.p256].map((group) => extension(group, publicKeyOf(group, state.key)));
   const all = [
     extension(extensions.groups, list([groups.x25519, groups.p256])),
     extension(extensions.signatures, list([...signatureHashes.keys(), ...certificateSignatures])),
@@ -277,15 +246,7 @@ function takeHello(state: TlsState, hello: FieldReader): void {
   if (suite === undefined || share === undefined)
     throw new TlsError('tls: server selected unsupported protocol version', alerts.protocolVersion, otherTls);
   const group = share.number(2);
-  const theirs = share.part(2).rest;
-  const der = Buffer.concat([publicKeyPrefix, theirs]);
-  const shared =
-    group === groups.p256
-      ? p256Of(state).computeSecret(theirs)
-      : diffieHellman({
-          privateKey: x25519Of(state),
-          publicKey: createPublicKey({ key: der, format: 'der', type: 'spki' }),
-        });
+  const shared = sharedSecretOf(group, state.key, share.part(2).rest);
   state.suite = suite;
   state.handshakeSecret = secretOf(suite, secretOf(suite), shared);
   state.reading = keysOf(suite, state.handshakeSecret, 's hs traffic', state.transcript);
@@ -304,10 +265,7 @@ function checkCertificates(state: TlsState, message: FieldReader): void {
 }
 
 function checkSignature({ suite, transcript, certificate }: TlsState, message: FieldReader): void {
-  const hash = createHash((suite as Suite).hash)
-    .update(Buffer.concat(transcript))
-    .digest();
-  const signed = Buffer.concat([Buffer.from(`${' '.repeat(64)}TLS 1.3, server CertificateVerify\0`), hash]);
+  const signed = signedContentOf(suite as Suite, transcript);
   const key = new X509Certificate(certificate as Uint8Array).publicKey;
   const pss = { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST };
   const algorithm = signatureHashes.get(message.number(2));

@@ -3,6 +3,8 @@
 import { type BuiltInProgram, defineBuiltIn } from '../../actors/programs/built-in-program.ts';
 import { initialTable } from '../../kernel/processes/process-table.ts';
 import { reportOmission } from '../../protocol/assumptions.ts';
+import { initialApiClient } from '../api/api-client.ts';
+import { relayDnsAnswer } from '../process/network/relaying-host.ts';
 import { kernelProgram } from '../process/kernel-program.ts';
 import { initialState } from '../process/process-state.ts';
 import { killedCode, type Runtime, step } from '../process/steps.ts';
@@ -20,6 +22,7 @@ import { RealProcessor } from './tracing/real-processor.ts';
 export function linuxProgram(name: string, open: () => LinuxImage): BuiltInProgram {
   const runtime: Runtime<LinuxState> = {
     sleepMsMin: 0.001,
+    relayDnsAnswer,
     start(process) {
       const { stdin = false, tty = false } = process.input.config;
       process.state = initialLinuxState(process, open());
@@ -78,6 +81,9 @@ export function linuxProgram(name: string, open: () => LinuxImage): BuiltInProgr
 function initialLinuxState(process: LinuxProcess, { files }: LinuxImage): LinuxState {
   return {
     ...initialState(process),
+    api: { ...initialApiClient(), lacksPings: true },
+    relays: new Map(),
+    relayCount: 0,
     table: initialTable(),
     memory: new RealProcessor(),
     movedMounts: findMovedMounts(process.input.config, files),

@@ -46,7 +46,8 @@ export function kernelProgram<State extends UnchangedState>(
   const takeDnsReply = (process: KernelProcess<State>, event: NameResolved | NameRefused) => {
     const { dns } = (event.note ?? {}) as { dns?: DnsQuery };
     if ((process.state as State | undefined)?.hasEnded !== false || dns === undefined) return;
-    handleDnsAnswer(networkOf(process), dns, responseOf(event));
+    if (dns.connection === undefined) handleDnsAnswer(networkOf(process), dns, responseOf(event));
+    else runtime.relayDnsAnswer?.(process.state, dns, responseOf(event));
     step(runtime, process);
   };
   return {

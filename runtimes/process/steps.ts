@@ -1,5 +1,7 @@
 /** The steps of a process. In each it runs until all of it waits, and no virtual time passes. */
 
+import type { DnsQuery } from '../../kernel/sockets/dns.ts';
+import type { DnsResponse } from '../../protocol/messages/dns-records.ts';
 import type { Frame } from './network/frames.ts';
 import { noteReceived, takeWaitChanges } from './network/start-up.ts';
 import { ageOf, type KernelProcess, type UnchangedState } from './process-state.ts';
@@ -15,6 +17,8 @@ export interface Runtime<State extends UnchangedState> {
   start(process: KernelProcess<State>): void;
   /** Runs a process until it is idle. Sets `wakeNs` or `hasEnded` in its state. */
   run(process: KernelProcess<State>, frames: readonly Frame[]): void;
+  /** Takes the answer to a query over TCP, if its host relays those. */
+  relayDnsAnswer?(state: State, query: DnsQuery, response: DnsResponse | undefined): void;
 }
 
 /** Runs the program, and hands it frames, with those that have waited. */

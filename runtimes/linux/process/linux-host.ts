@@ -9,10 +9,10 @@ import { withProcessFiles } from '../../../kernel/processes/proc-files.ts';
 import type { ProcessKernel } from '../../../kernel/processes/process-kernel.ts';
 import { addTimer, removeTimer } from '../../../kernel/processes/timers.ts';
 import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
-import { ContainerHost } from '../../process/container-host.ts';
+import { RelayingHost } from '../../process/network/relaying-host.ts';
 import type { LinuxProcess, LinuxState } from './state.ts';
 
-export class LinuxHost extends ContainerHost {
+export class LinuxHost extends RelayingHost {
   /** The kernel of the step, whose processes `/proc` shows. */
   kernel!: ProcessKernel;
   readonly #state: LinuxState;

@@ -6,7 +6,8 @@ import type { ContainerKernelState } from '../../../kernel/processes/container-k
 import type { Process } from '../../../kernel/processes/process-table.ts';
 import type { StreamKey } from '../../../protocol/actor.ts';
 import type { ContainerExec } from '../../../protocol/messages/cri.ts';
-import type { KernelProcess, UnchangedState } from '../../process/process-state.ts';
+import type { RelayingState } from '../../process/network/relaying-host.ts';
+import type { KernelProcess } from '../../process/process-state.ts';
 import type { RealProcessor } from '../tracing/real-processor.ts';
 
 /** A process that the container runtime has started: the first one, a probe, a hook, or that of `kubectl exec`. */
@@ -28,7 +29,7 @@ export interface Command {
   isCancelled: boolean;
 }
 
-export interface LinuxState extends UnchangedState, ContainerKernelState {
+export interface LinuxState extends RelayingState, ContainerKernelState {
   readonly memory: RealProcessor;
   /** The paths of the mounts that links of the image lead elsewhere, by where they are. */
   readonly movedMounts: Map<string, string>;

@@ -14,6 +14,7 @@ import { kernelSignal, sendSignal } from '../../../kernel/processes/signals.ts';
 import { nameOfSignal, origins, parseSignal, type SignalInfo, signals } from '../../../kernel/signal-queues.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
 import type { Frame } from '../../process/network/frames.ts';
+import { deliverRelayed } from '../../process/network/relaying-host.ts';
 import { reportAssumedCrash, StepOutput } from '../../process/output.ts';
 import { logPanic } from '../../process/panics.ts';
 import { killedCode } from '../../process/steps.ts';
@@ -84,6 +85,7 @@ export class LinuxStep implements Supervisor {
         code: origins.user,
         from: [0, 0],
       });
+    deliverRelayed(this.#process, frames);
     k.sendFileSignals();
     const nextNs = runThreads(k, this, startNs);
     state.wakeNs = Number.isFinite(nextNs) ? Math.max(1, nextNs - state.startedMs * 1e6) : 0;

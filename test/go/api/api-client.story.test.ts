@@ -154,8 +154,8 @@ test('a short partition only delays a request, and a long one loses the connecti
 
 test('an empty ca.crt becomes a certificate, and that of a gateway stays', () => {
   const path = `${accountFolder}/ca.crt`;
-  expect(new X509Certificate(withAuthority(path, '') ?? '').ca).toBe(true);
-  expect([withAuthority(path, 'real'), withAuthority('/ca.crt', '')]).toEqual(['real', '']);
+  expect(new X509Certificate(withAuthority(path, '', false) ?? '').ca).toBe(true);
+  expect([withAuthority(path, 'real', false), withAuthority('/ca.crt', '', false)]).toEqual(['real', '']);
 });
 
 test('a fault of a single client is refused if it names a Go program, by its user or its command', () => {

@@ -5,6 +5,9 @@ import type { FileCaller } from './files/file-state.ts';
 
 export interface Caller extends FileCaller {
   readonly pid: number;
+  /** Its session and its group. A process that is alone leads both. */
+  readonly session?: number;
+  readonly group?: number;
   readonly descriptors: DescriptorTable;
   directory: string;
 }

@@ -8,6 +8,7 @@ import { standardStreams } from './files/disk-files.ts';
 import { type FileMapping, type FileState, initialFiles } from './files/file-state.ts';
 import type { Pipe } from './pipes.ts';
 import { initialNetwork, type NetworkState } from './sockets/sockets.ts';
+import type { Terminals } from './terminals/terminals.ts';
 
 export interface KernelState {
   /** The first process. Only a Linux program has others. */
@@ -15,6 +16,7 @@ export interface KernelState {
   readonly files: FileState;
   /** The named pipes that have been opened, by the numbers of their inodes. */
   readonly namedPipes: Map<number, Pipe>;
+  readonly terminals: Terminals;
   readonly network: NetworkState;
   readonly waits: WaitState;
   /** The `Memory` of its runtime keeps them. */
@@ -27,7 +29,15 @@ export function initialKernel(directory = '/'): KernelState {
   const files = initialFiles(waits);
   const descriptors = makeTable(standardStreams(files));
   const process = { pid: 1, descriptors, directory, umask: 0o022, user: undefined };
-  return { process, files, namedPipes: new Map(), network: initialNetwork(), waits, mappings: [] };
+  return {
+    process,
+    files,
+    namedPipes: new Map(),
+    terminals: new Map(),
+    network: initialNetwork(),
+    waits,
+    mappings: [],
+  };
 }
 
 /** Wakes the threads whose sync has ended. */

@@ -24,6 +24,7 @@ import type { Network, PeerCredentials } from './sockets/sockets.ts';
 import { closeTcp } from './sockets/tcp.ts';
 import { closeUdp } from './sockets/udp.ts';
 import { closeUnix } from './sockets/unix.ts';
+import { closeTerminal } from './terminals/terminals.ts';
 
 /** `AT_FDCWD`. */
 export const workingDirectory = -100;
@@ -176,6 +177,7 @@ export class Kernel {
     else if (file.kind === 'udp') closeUdp(this.network, file);
     else if (file.kind === 'unix') closeUnix(this.network, file);
     else if (file.kind === 'inotify') closeInotify(this.state.files, file);
+    else if (file.kind === 'terminal') closeTerminal(this.tree, this.state.terminals, file);
     else if (file.kind === 'pipe') closePipe(this.state.waits, file);
     else if (file.kind === 'epoll') for (const interest of file.watched) dropInterest(interest);
     for (const passed of this.state.network.undelivered.splice(0)) this.release(passed as OpenFile);

@@ -11,8 +11,10 @@ import type { AnySocket } from './sockets/sockets.ts';
 import { tcpReadiness } from './sockets/tcp.ts';
 import { udpReadiness } from './sockets/udp.ts';
 import { unixReadiness } from './sockets/unix.ts';
+import { terminalReadiness, unreadInTerminal } from './terminals/line-discipline.ts';
+import type { TerminalEnd } from './terminals/terminal-state.ts';
 
-export type OpenFile = DiskFile | PipeEnd | AnySocket | Epoll | EventCounter | SignalFile | Inotify;
+export type OpenFile = DiskFile | PipeEnd | AnySocket | Epoll | EventCounter | SignalFile | Inotify | TerminalEnd;
 
 export function isSocket(file: OpenFile): file is AnySocket {
   return file.kind === 'tcp' || file.kind === 'udp' || file.kind === 'unix' || file.kind === 'netlink';
@@ -42,6 +44,8 @@ export function readinessOf(file: OpenFile): number {
       return file.queue.length > 0 ? pollEvents.in : 0;
     case 'signals':
       return signalReadiness(file);
+    case 'terminal':
+      return terminalReadiness(file);
     case 'epoll':
       return file.pending.values().some((interest) => eventsOf(interest) !== 0) ? pollEvents.in : 0;
     case 'disk':
@@ -61,6 +65,8 @@ export function unreadBytesOf(file: OpenFile): number | undefined {
       return file.inode.status.type === 'file' ? file.inode.content.size - file.position : undefined;
     case 'pipe':
       return unreadInPipe(file);
+    case 'terminal':
+      return unreadInTerminal(file);
     case 'inotify':
       return unreadInInotify(file);
     case 'tcp':

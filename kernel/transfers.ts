@@ -16,6 +16,7 @@ import type { DatagramHeader, Enclosures, Received, UnixSocket } from './sockets
 import { readTcp, writeTcp } from './sockets/tcp.ts';
 import { readUdp, writeUdp } from './sockets/udp.ts';
 import { readUnix, writeUnix } from './sockets/unix.ts';
+import { readTerminal, writeTerminal } from './terminals/line-discipline.ts';
 
 /** What goes with the bytes of a write to a socket. */
 export interface Envelope extends Partial<Enclosures> {
@@ -53,6 +54,8 @@ export function readNow(kernel: Kernel, file: OpenFile, into: Buffer, peeks = fa
       return counted(readPipe(network.waits, file, into, peeks));
     case 'counter':
       return counted(readCounter(network.waits, file, into));
+    case 'terminal':
+      return counted(readTerminal(network.waits, file, into));
     case 'inotify':
       return counted(readInotify(file, into));
     case 'signals':
@@ -93,6 +96,8 @@ export function writeNow(
       return writeCounter(network.waits, file, bytes);
     case 'disk':
       return kernel.disk.write(file, bytes);
+    case 'terminal':
+      return writeTerminal(network.waits, file, bytes);
     case 'inotify':
       return fail('Bad file descriptor');
     case 'signals':

@@ -21,5 +21,7 @@ KHgCIEzJAwHNm/1nVgss+o41+TWUNNUSdLJ7/Vjt9RdiHzvd
  */
 export function withAuthority(path: string, text: string | undefined, usesTls: boolean): string | undefined {
   const isAuthority = path.startsWith(`${accountFolder}/`) && path.endsWith('/ca.crt');
-  return isAuthority && text !== undefined && (text === '' || usesTls) ? text.replace(/[^\n]$/, '$&\n') + authorityCertificate : text;
+  return isAuthority && text !== undefined && (text === '' || usesTls)
+    ? text.replace(/[^\n]$/, '$&\n') + authorityCertificate
+    : text;
 }

@@ -3,7 +3,7 @@
 import type { FileChange } from '../../protocol/files/changes.ts';
 import type { ByteRange } from '../../protocol/files/file-content.ts';
 import { bytesWithBlocks, emptyFile, nextPlaceOf } from '../../protocol/files/pages.ts';
-import { check, fail, refuse } from '../calls/errors.ts';
+import { check, fail } from '../calls/errors.ts';
 import { newDescription } from '../calls/readiness.ts';
 import type { Wait } from '../calls/waits.ts';
 import { releaseLocks } from './file-locks.ts';
@@ -89,7 +89,7 @@ export class DiskFiles {
     if (type !== 'directory' && has('directory')) fail('Not a directory');
     if (has('path')) return openInode(inode, flags);
     if (type === 'link') fail('Too many levels of symbolic links');
-    if (type === 'socket' || inode.path === '/dev/tty') fail('No such device or address');
+    if (type === 'socket') fail('No such device or address');
     if (type === 'directory' && (writes || has('create'))) fail('Is a directory');
     if (!isNew && writes) check(tree.system.denialOf({ path: inode.path, inode: inode.status }, 'w'));
     if (!isNew && (flags & openFlags.access) !== writeOnly)
@@ -118,7 +118,6 @@ export class DiskFiles {
     const { host } = this.#tree;
     if ((file.flags & openFlags.access) === writeOnly) fail('Bad file descriptor');
     if (status.type === 'directory') fail('Is a directory');
-    if (status.type === 'pipe') refuse(host, 'a named pipe', 'Invalid argument');
     if (status.type === 'device') {
       if (!/(zero|full|random)$/.test(path)) return 0;
       if (path.endsWith('random')) for (let i = 0; i < into.length; i++) into[i] = host.random() * 256;
@@ -138,7 +137,6 @@ export class DiskFiles {
     const { inode } = file;
     const flags = file.flags | addedFlags;
     if ((flags & openFlags.access) === readOnly) fail('Bad file descriptor');
-    if (inode.status.type === 'pipe') refuse(this.#tree.host, 'a named pipe', 'Invalid argument');
     if (inode.path === '/dev/full') fail(noSpace);
     if (inode.path === '/dev/stdout') this.#listener.print('stdout', bytes);
     else if (inode.path === '/dev/stderr') this.#listener.print('stderr', bytes);

@@ -42,6 +42,7 @@ const deviceNumbers: Readonly<Record<string, number>> = {
   '/dev/random': 0x108,
   '/dev/urandom': 0x109,
   '/dev/tty': 0x500,
+  '/dev/ptmx': 0x502,
 };
 
 /** As on overlayfs, a directory has one link, which tells programs not to count on it. */
@@ -62,7 +63,9 @@ export function statusOf(tree: FileTree, inode: KnownInode): InodeStatus {
     blocks: 8 * Math.ceil((status.source === undefined ? content.storedBytes : content.size) / pageBytes),
     modifiedMs,
     accessedMs,
-    deviceNumber: deviceNumbers[path] ?? 0,
+    deviceNumber: path.startsWith('/dev/pts/')
+      ? 0x8800 + Number(path.slice('/dev/pts/'.length))
+      : (deviceNumbers[path] ?? 0),
   };
 }
 

@@ -136,7 +136,7 @@ export const imageDirectories: ReadonlyMap<string, number> = new Map([
   ...'/tmp /var/tmp /dev/shm'.split(' ').map((path) => [path, 0o1777] as const),
   ['/root', 0o700],
 ]);
-const deviceNames = 'null zero full random urandom tty stdin stdout stderr'.split(' ');
+const deviceNames = 'null zero full random urandom tty ptmx stdin stdout stderr'.split(' ');
 const device = new RegExp(`^/dev/(${deviceNames.join('|')})$`);
 /** The files of the kubelet and the runtime. */
 const systemFile = /^\/etc\/(hosts|hostname|resolv\.conf)$/;
@@ -173,6 +173,7 @@ function storedInode(store: FileStore, mount: MountPoint, path: string): Inode |
     return rootOwned(store, 'file', isLog ? 0o666 : 0o644, !isKnown, size);
   }
   if (store.realImage !== undefined && mount.path === '/') return imageInode(store, store.realImage, path);
+  if (path === '/dev/pts') return rootOwned(store, 'directory', 0o755);
   if (device.test(path)) return rootOwned(store, 'device', 0o666);
   if (mount.volume !== undefined) {
     const { volume, subPath, kind, type } = mount;
@@ -250,7 +251,8 @@ export function namesAt(store: FileStore, keys: readonly string[], directory: st
   const from = data === undefined ? directory : directory.replace(`/${data}`, '');
   const names = new Set(data !== undefined && directory === mount.path ? [data, '..data'] : []);
   if (mount.hasLostFound) names.add('lost+found');
-  if (directory === '/dev' && store.realImage !== undefined) for (const name of deviceNames) names.add(name);
+  if (directory === '/dev' && store.realImage !== undefined)
+    for (const name of [...deviceNames, 'pts']) names.add(name);
   const made = mountPointsOf(config).flatMap(({ path, volume, subPath = '' }) =>
     volume === undefined ? path : pathsInContainer(config, volume, subPath),
   );

@@ -7,6 +7,7 @@ import { isLog, isSocket, type OpenFile, unreadBytesOf } from '../open-files.ts'
 import { isListening } from '../sockets/sockets.ts';
 import { controlInterface } from './interface-calls.ts';
 import type { CallTable, LinuxKernel } from './linux-kernel.ts';
+import { controlTerminal } from './terminal-calls.ts';
 
 type Request = (k: LinuxKernel, file: OpenFile, at: number, fd: number) => unknown;
 
@@ -59,10 +60,12 @@ export const controlCalls: CallTable = {
     const file = k.fileAt(fd);
     const request = byNumber.get(number);
     if (request !== undefined) request(k, file, at, fd);
+    else if (file.kind === 'terminal') return controlTerminal(k, file, number, at);
     else if (probedGroups.includes((number >> 8) & 0xff) && !(isSocket(file) && number === unsentRequest))
       fail(noTerminal);
     else if (!isSocket(file) || !controlInterface(k, number, at))
       refuse(k.host, `the ioctl 0x${number.toString(16)}`, noTerminal);
+    return 0;
   },
 };
 
@@ -75,7 +78,8 @@ export function setOwner(file: OpenFile, pid: number): 0 {
 
 /** Sets `O_ASYNC`. Returns false if the file cannot have it. */
 export function setSignalsInput(file: OpenFile, isOn: boolean): boolean {
-  if (!(isSocket(file) || file.kind === 'pipe' || file.kind === 'inotify' || isLog(file))) return false;
+  if (!(isSocket(file) || file.kind === 'pipe' || file.kind === 'inotify' || file.kind === 'terminal' || isLog(file)))
+    return false;
   file.flags = (file.flags & ~openFlags.signalsInput) | (isOn ? openFlags.signalsInput : 0);
   return true;
 }

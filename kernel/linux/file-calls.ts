@@ -14,6 +14,7 @@ import type { OpenFile } from '../open-files.ts';
 import { hasMetPartner, openNamedPipe, type PipeEnd, reopenPipe } from '../pipes.ts';
 import { type CallTable, hint, type LinuxKernel, writeNumber } from './linux-kernel.ts';
 import { checkFlags, inodeAt, inodeOf, isInode, pathAt, pathFlags, subjectAt, subjectOf } from './path-arguments.ts';
+import { openTerminal } from './terminal-calls.ts';
 
 const removesDirectory = 0x200;
 /** By the flags of `renameat2`. */
@@ -121,6 +122,7 @@ function open(k: LinuxKernel, path: string, flags: number, mode: number): OpenFi
   if (other?.kind === 'disk') return k.disk.reopen(other.inode, flags);
   if (flags & openFlags.path) return file;
   if (other !== undefined) return other.kind === 'pipe' ? reopenPipe(other, flags) : fail('No such device or address');
+  if (inode.status.type === 'device') return openTerminal(k, file, !(flags & openFlags.noTerminal)) ?? file;
   if (inode.status.type !== 'pipe') return file;
   if (inode.status.maker !== k.host.config.name) k.host.notSimulated('a named pipe between containers');
   return openNamedPipe(k.state.waits, k.state.namedPipes, inode, file.flags);

@@ -15,7 +15,7 @@ export function pathAt(k: LinuxKernel, fd: number, at: number): string {
 
 /** Returns the inode of a file, or the open file itself if the file system does not have it. */
 export function subjectOf(file: OpenFile): KnownInode | OpenFile {
-  return file.kind === 'disk' || file.kind === 'pipe' ? (file.inode ?? file) : file;
+  return ('inode' in file && file.inode) || file;
 }
 
 export function subjectAt(k: LinuxKernel, fd: number, at: number, flags = 0): KnownInode | OpenFile {

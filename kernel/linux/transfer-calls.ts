@@ -6,7 +6,9 @@ import type { DiskFile } from '../files/file-state.ts';
 import { openFlags, writeOnly } from '../files/open-flags.ts';
 import { isSocket, type OpenFile, unreadBytesOf } from '../open-files.ts';
 import type { Received } from '../sockets/sockets.ts';
+import type { TerminalEnd } from '../terminals/terminal-state.ts';
 import {
+  awaitReadiness,
   block,
   doneBytesOf,
   type Envelope,
@@ -17,6 +19,7 @@ import {
   write,
 } from '../transfers.ts';
 import type { CallTable, LinuxKernel } from './linux-kernel.ts';
+import { checkForeground, patienceOf } from './terminal-calls.ts';
 
 /** The flags of send(2) and recv(2). The last four change nothing here. */
 export const messageFlags = {
@@ -155,11 +158,20 @@ function readAt(k: LinuxKernel, file: DiskFile, vectors: Vectors, offset?: numbe
 
 function read(k: LinuxKernel, file: OpenFile, vectors: Vectors, flags = 0): CallOutcome {
   if (file.kind === 'disk') return readAt(k, file, vectors);
+  if (file.kind === 'terminal') return checkForeground(k, file) ?? readTyped(k, file, vectors, flags);
   return isSocket(file) && sizeOf(vectors) === 0
     ? 0
     : receive(k, file, vectors, flags, ({ files = [] }) => {
         for (const passed of files) k.release(passed as OpenFile);
       });
+}
+
+function readTyped(k: LinuxKernel, end: TerminalEnd, vectors: Vectors, flags: number): CallOutcome {
+  const outcome = receive(k, end, vectors, flags, () => {});
+  const patienceMs = patienceOf(end);
+  if (patienceMs === undefined || typeof outcome === 'number' || (patienceMs > 0 && !mayBlock(end))) return outcome;
+  const wait = awaitReadiness(k, [end], patienceMs);
+  return wait === undefined ? 0 : { ...wait, held: end };
 }
 
 function writeVectors(k: LinuxKernel, file: OpenFile, vectors: Vectors, flags = 0): CallOutcome {

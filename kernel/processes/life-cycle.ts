@@ -6,6 +6,7 @@ import { settle, wake } from '../calls/waits.ts';
 import { addDescriptor } from '../descriptors.ts';
 import { copyAddressSpace } from '../memory/address-space.ts';
 import { signals } from '../signal-queues.ts';
+import { leaveTerminal } from '../terminals/terminals.ts';
 import { leaveQueue, releaseFutexes } from './futexes.ts';
 import { releaseSpace, removeMappings } from './mappings.ts';
 import type { ProcessKernel } from './process-kernel.ts';
@@ -97,7 +98,9 @@ export function endProcess(k: ProcessKernel, process: Process, status: number): 
   if (process.status !== undefined) return;
   process.status = status;
   endProgram(k, process);
+  if (process.session === process.pid) leaveTerminal(k.state.waits, k.state.terminals, process.pid);
   for (const fd of [...process.descriptors.open.keys()]) k.close(fd);
+  k.sendFileSignals();
   for (const timer of process.timers.values()) setTimer(table, timer, Number.POSITIVE_INFINITY);
   undoSemaphores(k, process);
   for (const file of process.watchers) {

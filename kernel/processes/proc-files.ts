@@ -129,6 +129,7 @@ function entryOf(subject: Subject, store: FileStore, [name, below, ...rest]: rea
 /** A file without a path has a name that is found in the folder of its link. */
 function targetOf(file: OpenFile): string {
   if (file.kind === 'disk') return file.inode.isLinked ? file.inode.path : `deleted:[${file.inode.number}]`;
+  if ('inode' in file && file.inode?.isLinked) return file.inode.path;
   if (file.kind === 'pipe') return `pipe:[${file.pipe.number}]`;
   return 'number' in file ? `socket:[${file.number}]` : `anon_inode:[${file.kind}]`;
 }

@@ -15,9 +15,24 @@ const authorityKey = sha256('the authority of the API server in pods');
 const serverKey = sha256('the API server in pods');
 /** The order of the curve P-256. */
 const order = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
-const usualNames = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc', 'kubernetes.default.svc.cluster.local'];
+const usualNames = [
+  'kubernetes',
+  'kubernetes.default',
+  'kubernetes.default.svc',
+  'kubernetes.default.svc.cluster.local',
+];
 
-const tags = { integer: 2, bits: 3, bytes: 4, id: 6, text: 12, sequence: 0x30, set: 0x31, name: 0x82, ip: 0x87 } as const;
+const tags = {
+  integer: 2,
+  bits: 3,
+  bytes: 4,
+  id: 6,
+  text: 12,
+  sequence: 0x30,
+  set: 0x31,
+  name: 0x82,
+  ip: 0x87,
+} as const;
 const hex = (text: string) => Buffer.from(text, 'hex');
 /** In DER: ECDSA with SHA-256, a key on P-256, and the time from 1970 to 9999. */
 const signatureAlgorithm = hex('300a06082a8648ce3d040302');

@@ -3,8 +3,27 @@
 import { createHash } from 'node:crypto';
 import { joinBytes } from '../../protocol/byte-text.ts';
 import { FieldReader, numberOf, prefixed } from '../clients/byte-fields.ts';
-import { alerts, extension, extensions, groups, handshakes, publicKeyOf, sharedSecretOf, signedContentOf } from '../clients/tls-handshake.ts';
-import { contentTypes, finishedOf, keysOf, nextKeys, openRecord, type RecordKeys, recordsOf, secretOf, suites } from '../clients/tls-records.ts';
+import {
+  alerts,
+  extension,
+  extensions,
+  groups,
+  handshakes,
+  publicKeyOf,
+  sharedSecretOf,
+  signedContentOf,
+} from '../clients/tls-handshake.ts';
+import {
+  contentTypes,
+  finishedOf,
+  keysOf,
+  nextKeys,
+  openRecord,
+  type RecordKeys,
+  recordsOf,
+  secretOf,
+  suites,
+} from '../clients/tls-records.ts';
 import { serverCertificate, signAsServer } from './certificate.ts';
 
 export interface TlsServer {
@@ -35,7 +54,8 @@ const version = 0x0304;
 const ecdsaWithSha256 = 0x0403;
 const messageHash = 254;
 const badRecord = 20;
-const otherTls = 'a connection to the API server with anything but HTTP/1.1 over TLS 1.3 with AES-GCM, and X25519 or P-256';
+const otherTls =
+  'a connection to the API server with anything but HTTP/1.1 over TLS 1.3 with AES-GCM, and X25519 or P-256';
 /** As Go's server answers. */
 const plainAnswer = 'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n';
 
@@ -148,7 +168,8 @@ function answerHello(server: TlsServer, hello: Uint8Array, taken: TlsInput): voi
     return;
   }
   // A hello that is asked for again counts only with its hash.
-  const hashed = () => Buffer.concat([Buffer.of(messageHash), prefixed(3, createHash(suite.hash).update(hello).digest())]);
+  const hashed = () =>
+    Buffer.concat([Buffer.of(messageHash), prefixed(3, createHash(suite.hash).update(hello).digest())]);
   const transcript: Uint8Array[] = share === undefined ? [hashed()] : [...(server.retried ?? []), hello];
   const send = (type: number, ...parts: Uint8Array[]) => {
     const message = Buffer.concat([Uint8Array.of(type), prefixed(3, ...parts)]);
@@ -159,10 +180,21 @@ function answerHello(server: TlsServer, hello: Uint8Array, taken: TlsInput): voi
     extension(extensions.versions, numberOf(2, version)),
     extension(extensions.keyShare, share ? extension(group, publicKeyOf(group, server.key)) : numberOf(2, group)),
   ];
-  const random = createHash('sha256').update(share ? server.key : 'HelloRetryRequest').digest();
-  send(handshakes.serverHello, numberOf(2, 0x0303), random, prefixed(1, session), numberOf(2, suiteNumber), Buffer.of(0), prefixed(2, ...chosen));
+  const random = createHash('sha256')
+    .update(share ? server.key : 'HelloRetryRequest')
+    .digest();
+  send(
+    handshakes.serverHello,
+    numberOf(2, 0x0303),
+    random,
+    prefixed(1, session),
+    numberOf(2, suiteNumber),
+    Buffer.of(0),
+    prefixed(2, ...chosen),
+  );
   // A client that looks like one of TLS 1.2 to proxies expects the same of its server (appendix D.4).
-  if (session.length > 0 && server.retried === undefined) taken.reply.push(recordsOf(undefined, contentTypes.changeCipherSpec, Buffer.of(1)));
+  if (session.length > 0 && server.retried === undefined)
+    taken.reply.push(recordsOf(undefined, contentTypes.changeCipherSpec, Buffer.of(1)));
   if (share === undefined) {
     server.retried = transcript;
     return;
@@ -176,6 +208,9 @@ function answerHello(server: TlsServer, hello: Uint8Array, taken: TlsInput): voi
   send(handshakes.certificateVerify, extension(ecdsaWithSha256, signAsServer(signedContentOf(suite, transcript))));
   send(handshakes.finished, finishedOf(server.writing, transcript));
   const secret = secretOf(suite, handshakeSecret);
-  server.awaited = { finished: finishedOf(server.reading, transcript), keys: keysOf(suite, secret, 'c ap traffic', transcript) };
+  server.awaited = {
+    finished: finishedOf(server.reading, transcript),
+    keys: keysOf(suite, secret, 'c ap traffic', transcript),
+  };
   server.writing = keysOf(suite, secret, 's ap traffic', transcript);
 }

@@ -3,18 +3,22 @@
  * and real randomness, so this one has only its ciphers.
  */
 
-import {
-  constants,
-  createHash,
-  verify,
-  X509Certificate,
-} from 'node:crypto';
+import { constants, createHash, verify, X509Certificate } from 'node:crypto';
 import type { ClientLayer, LayerInput } from '../../actors/programs/built-in-program.ts';
 import { decodeBytes, encodeBytes } from '../../protocol/byte-text.ts';
 import type { TlsExpectation } from '../../protocol/messages/egress.ts';
 import { FieldReader, numberOf, prefixed } from './byte-fields.ts';
 import { findCertificateError } from './server-certificate.ts';
-import { alerts, extension, extensions, groups, handshakes, publicKeyOf, sharedSecretOf, signedContentOf } from './tls-handshake.ts';
+import {
+  alerts,
+  extension,
+  extensions,
+  groups,
+  handshakes,
+  publicKeyOf,
+  sharedSecretOf,
+  signedContentOf,
+} from './tls-handshake.ts';
 import {
   contentTypes,
   finishedOf,

@@ -16,7 +16,13 @@ export const handshakes = {
 };
 export const extensions = { serverName: 0, groups: 10, signatures: 13, protocols: 16, versions: 43, keyShare: 51 };
 export const groups = { p256: 23, x25519: 29 };
-export const alerts = { closeNotify: 0, handshakeFailure: 40, badCertificate: 42, protocolVersion: 70, noProtocol: 120 };
+export const alerts = {
+  closeNotify: 0,
+  handshakeFailure: 40,
+  badCertificate: 42,
+  protocolVersion: 70,
+  noProtocol: 120,
+};
 /** What comes before a raw key in DER. */
 const privateKeyPrefix = Buffer.from('302e020100300506032b656e04220420', 'hex');
 const publicKeyPrefix = Buffer.from('302a300506032b656e032100', 'hex');

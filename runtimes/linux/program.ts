@@ -4,8 +4,8 @@ import { type BuiltInProgram, defineBuiltIn } from '../../actors/programs/built-
 import { initialTable } from '../../kernel/processes/process-table.ts';
 import { reportOmission } from '../../protocol/assumptions.ts';
 import { initialApiClient } from '../api/api-client.ts';
-import { relayDnsAnswer } from '../process/network/relaying-host.ts';
 import { kernelProgram } from '../process/kernel-program.ts';
+import { relayDnsAnswer } from '../process/network/relaying-host.ts';
 import { initialState } from '../process/process-state.ts';
 import { killedCode, type Runtime, step } from '../process/steps.ts';
 import type { LinuxImage } from './images/linux-image.ts';

@@ -33,9 +33,11 @@ const intsIn = (bytes: Buffer) => Array.from({ length: bytes.length >> 2 }, (_, 
 
 const longsIn = (bytes: Buffer) => Array.from({ length: bytes.length >> 3 }, (_, i) => bytes.readBigInt64LE(8 * i));
 
-/** A number stands for so many bytes, of all values. */
+/** A number stands for so many bytes, of all values. A caret before a letter makes that a control character. */
 function bytesOf(text: string): Buffer {
-  return /^\d+$/.test(text) ? Buffer.from(Array.from({ length: Number(text) }, (_, i) => i % 251)) : Buffer.from(text);
+  return /^\d+$/.test(text)
+    ? Buffer.from(Array.from({ length: Number(text) }, (_, i) => i % 251))
+    : Buffer.from(text.replace(/\^(.)/g, (_, letter) => String.fromCharCode(letter.charCodeAt(0) ^ 64)));
 }
 
 function showBytes(bytes: Buffer): string {
@@ -185,6 +187,14 @@ export const argumentKinds: Readonly<Record<string, Parse>> = {
     const show = (bytes: Buffer) => headers.map((_, i) => bytes.readInt32LE(64 * i + 56)).join();
     return sized(Buffer.concat(headers), allocate, show, headers.length);
   },
+  /** So many numbers of 32 bits that the call writes, and those that it reads. */
+  wordRoom: (text, allocate) =>
+    pointerTo(Buffer.alloc(4 * Number(text)), allocate, (bytes) =>
+      intsIn(bytes)
+        .map((one) => one.toString(16))
+        .join(),
+    ),
+  words: (text, allocate) => pointerTo(ints(...listOf(text).map(Number)), allocate),
   pair: (_, allocate) => pointerTo(ints(0, 0), allocate, (bytes) => intsIn(bytes).join()),
   status: (_, allocate) => pointerTo(Buffer.alloc(144), allocate, showStatus),
   names: (_, allocate) => sized(Buffer.alloc(1024), allocate, showNames),

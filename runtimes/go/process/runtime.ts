@@ -91,12 +91,20 @@ export class GoRuntime implements Runtime<GoState> {
     const system = new GoSystem(process, state.memory.use(), { ...stepInputOf(process), wallMs, random });
     const ending = execute(process, system);
     const { effects } = system;
-    const { files, namedPipes, network, waits, mappings } = state;
+    const { files, namedPipes, terminals, network, waits, mappings } = state;
     const hasEffects =
       system.kernel.hasChangedFiles || files.locks.length + network.socketCount + waits.sleepers.size > 0;
     if (ending === undefined && !hasEffects && known.size < initializedMax) {
       const { clockNs, heapBytes, timersMs, memory } = state;
-      const kernel = structuredClone({ process: state.process, files, namedPipes, network, waits, mappings });
+      const kernel = structuredClone({
+        process: state.process,
+        files,
+        namedPipes,
+        terminals,
+        network,
+        waits,
+        mappings,
+      });
       known.set(key, { image: memory.image(), effects, clockNs, heapBytes, timersMs, kernel });
     }
     this.#finish(process, effects, ending);

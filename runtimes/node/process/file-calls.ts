@@ -1,6 +1,6 @@
 /** The calls that a process makes for files. Paths are absolute, and a position of -1 is the descriptor's own. */
 
-import { CallFailure, fail } from '../../../kernel/calls/errors.ts';
+import { CallFailure, fail, refuse } from '../../../kernel/calls/errors.ts';
 import { isWait } from '../../../kernel/calls/waits.ts';
 import { openInode } from '../../../kernel/files/disk-files.ts';
 import { checkAccess, spaceOf, statusOf } from '../../../kernel/files/file-status.ts';
@@ -16,7 +16,14 @@ const inodeAt = (k: Kernel, path: string, isLink = false) => k.tree.find(pathOf(
 const placed = (position: number) => (position < 0 ? undefined : position);
 
 const calls = {
-  open: (k, path: string, flags: number, mode: number) => k.add(k.disk.open(pathOf(k, path), flags, mode), true),
+  open(k, path: string, flags: number, mode: number) {
+    const file = k.disk.open(pathOf(k, path), flags, mode);
+    const { status, path: place } = file.inode;
+    if (place === '/dev/tty') fail('No such device or address');
+    if (status.type === 'pipe' || place === '/dev/ptmx')
+      refuse(k.host, 'a named pipe or a terminal', 'No such device or address');
+    return k.add(file, true);
+  },
   close: (k, fd: number) => k.close(fd),
   read(k, fd: number, size: number, position: number) {
     const { status, content } = k.diskFileAt(fd).inode;

@@ -14,7 +14,15 @@ import type { SocketAddress } from '../../../protocol/messages/network.ts';
 import { FieldReader, prefixed } from '../../clients/byte-fields.ts';
 import { ContainerHost, networkOf } from '../container-host.ts';
 import type { KernelProcess, UnchangedState } from '../process-state.ts';
-import { type ApiRelay, leaveApi, makeApiRelay, type RelayBase, setApiOption, takeApiFrame, writeToApi } from './api-relay.ts';
+import {
+  type ApiRelay,
+  leaveApi,
+  makeApiRelay,
+  type RelayBase,
+  setApiOption,
+  takeApiFrame,
+  writeToApi,
+} from './api-relay.ts';
 import type { Frame } from './frames.ts';
 
 interface DnsRelay extends RelayBase {
@@ -53,7 +61,14 @@ export class RelayingHost extends ContainerHost {
       const number = ++state.relayCount;
       const own = localPort ?? firstFreePort + (number % 28_000);
       const link = { id: `dns ${number}`, protocol, port: own, peerIp: ip, peerPort: port };
-      state.relays.set(link.id, { kind: 'dns', link, output: [], ending: undefined, isOpen: false, input: new Uint8Array() });
+      state.relays.set(link.id, {
+        kind: 'dns',
+        link,
+        output: [],
+        ending: undefined,
+        isOpen: false,
+        input: new Uint8Array(),
+      });
       askForStep(process);
       return link;
     }
@@ -138,7 +153,8 @@ export function deliverRelayed(process: RelayingProcess, frames: readonly Frame[
   for (const relay of process.state.relays.values()) {
     const { link, output } = relay;
     if (relay.kind === 'api') {
-      for (const frame of frames) if (frame.id === relay.id && frame.kind !== 'signal') takeApiFrame(process, relay, frame);
+      for (const frame of frames)
+        if (frame.id === relay.id && frame.kind !== 'signal') takeApiFrame(process, relay, frame);
     } else if (!relay.isOpen) {
       relay.isOpen = true;
       handleOpened(networkOf(process), link);

@@ -12,6 +12,7 @@ import { endProcess } from '../../../kernel/processes/life-cycle.ts';
 import { execute } from '../../../kernel/processes/loader.ts';
 import type { ProcessKernel } from '../../../kernel/processes/process-kernel.ts';
 import { addProcess } from '../../../kernel/processes/process-table.ts';
+import { makeTerminal } from '../../../kernel/terminals/terminals.ts';
 import { memoizeByObject } from '../../../protocol/memoize.ts';
 import type { ContainerInput } from '../../../protocol/messages/container.ts';
 import type { LinuxImage } from '../images/linux-image.ts';
@@ -52,7 +53,8 @@ export function startCommand(
   const process = addProcess(k.table, initialCredentials(user, boundingSetOf(input)));
   command.process = process;
   k.process = process;
-  openStreams(k, command);
+  if (command.hasTerminal) openTerminal(k, command);
+  else openStreams(k, command);
   const [name] = command.argv;
   let error = name === undefined ? 'no command specified' : undefined;
   const attempt = (work: () => void, describe: (words: string) => string) => {
@@ -77,6 +79,15 @@ export function startCommand(
   );
   if (error !== undefined) endProcess(k, process, 128 << 8);
   return error;
+}
+
+function openTerminal(k: ProcessKernel, command: Command): void {
+  const [master, slave] = makeTerminal(k.tree, k.state.terminals, k.process.pid);
+  for (let fd = 0; fd < 3; fd++) k.add(slave);
+  // One for the output, and one for the input, whose end does not hang up.
+  master.references += 2;
+  command.outputs.push({ stream: 'stdout', end: master });
+  command.input.end = master;
 }
 
 function openStreams(k: ProcessKernel, command: Command): void {

@@ -4,6 +4,7 @@ import type { Timer } from '../../../actors/programs/program.ts';
 import type { PipeEnd } from '../../../kernel/pipes.ts';
 import type { ContainerKernelState } from '../../../kernel/processes/container-kernel.ts';
 import type { Process } from '../../../kernel/processes/process-table.ts';
+import type { TerminalEnd } from '../../../kernel/terminals/terminal-state.ts';
 import type { StreamKey } from '../../../protocol/actor.ts';
 import type { ContainerExec } from '../../../protocol/messages/cri.ts';
 import type { RelayingState } from '../../process/network/relaying-host.ts';
@@ -16,10 +17,10 @@ export interface Command {
   readonly argv: readonly string[];
   /** Undefined until the next step starts it. */
   process: Process | undefined;
-  /** The runtime's ends of its pipes. They stay open as long as any process can write to them. */
-  outputs: { readonly stream: 'stdout' | 'stderr'; readonly end: PipeEnd }[];
+  /** The runtime's ends of its pipes, or the master of its terminal. They stay open as long as any process can write to them. */
+  outputs: { readonly stream: 'stdout' | 'stderr'; readonly end: PipeEnd | TerminalEnd }[];
   /** What was typed and has not fitted into its pipe yet, and the stream that brings more, or 0. */
-  readonly input: { end: PipeEnd | undefined; waiting: Uint8Array; isOpen: boolean; stream: number };
+  readonly input: { end: PipeEnd | TerminalEnd | undefined; waiting: Uint8Array; isOpen: boolean; stream: number };
   readonly hasTerminal: boolean;
   /** Those who get its output and its exit code. */
   viewers: StreamKey[];

@@ -4,14 +4,15 @@ import { usualMachine } from '../../../actors/node/container/app/proc-files.ts';
 import { taskError } from '../../../actors/programs/start-errors.ts';
 import { pollEvents } from '../../../kernel/calls/readiness.ts';
 import { wake } from '../../../kernel/calls/waits.ts';
-import { readinessOf } from '../../../kernel/open-files.ts';
-import { readPipe, unreadInPipe, usualPipeBytes, writePipe } from '../../../kernel/pipes.ts';
+import { readinessOf, unreadBytesOf } from '../../../kernel/open-files.ts';
+import { usualPipeBytes } from '../../../kernel/pipes.ts';
 import { ContainerKernel } from '../../../kernel/processes/container-kernel.ts';
 import { endProcess } from '../../../kernel/processes/life-cycle.ts';
 import type { Process, Thread } from '../../../kernel/processes/process-table.ts';
 import { runThreads, type Supervisor } from '../../../kernel/processes/scheduler.ts';
 import { kernelSignal, sendSignal } from '../../../kernel/processes/signals.ts';
 import { nameOfSignal, origins, parseSignal, type SignalInfo, signals } from '../../../kernel/signal-queues.ts';
+import { readNow, writeNow } from '../../../kernel/transfers.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
 import type { Frame } from '../../process/network/frames.ts';
 import { deliverRelayed } from '../../process/network/relaying-host.ts';
@@ -183,8 +184,8 @@ export class LinuxStep implements Supervisor {
     for (const command of state.commands.values()) {
       if (command.input.end !== undefined) this.#passInput(command);
       for (const { stream, end } of command.outputs)
-        while (unreadInPipe(end) > 0) {
-          const text = decodeBytes(piece.subarray(0, readPipe(state.waits, end, piece)));
+        while (unreadBytesOf(end)) {
+          const text = decodeBytes(piece.subarray(0, readNow(this.#kernel, end, piece)?.count));
           passOutput(this.#process, command, { stream, text });
           if (command.number !== mainCommand) continue;
           this.#output.add(stream, text);
@@ -198,7 +199,7 @@ export class LinuxStep implements Supervisor {
     if (end === undefined) return;
     const isUnread = (readinessOf(end) & pollEvents.error) !== 0;
     if (waiting.length > 0 && !isUnread)
-      input.waiting = waiting.subarray(writePipe(this.#state.waits, end, waiting) ?? 0);
+      input.waiting = waiting.subarray(Number(writeNow(this.#kernel, end, Buffer.from(waiting)) ?? 0));
     if (!isUnread && (input.isOpen || input.waiting.length > 0)) return;
     input.end = undefined;
     this.#kernel.release(end);
@@ -214,7 +215,10 @@ export class LinuxStep implements Supervisor {
       if (status === undefined) continue;
       endCommand(process, command, exitCodeOf(status));
       const isUsed = command.outputs.some(({ end }) => !(readinessOf(end) & pollEvents.hangUp));
-      if (!isUsed) state.commands.delete(command.number);
+      if (isUsed) continue;
+      state.commands.delete(command.number);
+      for (const end of [command.input.end, ...command.outputs.map((one) => one.end)])
+        if (end) this.#kernel.release(end);
     }
     const exit = this.#exit ?? (first.status === undefined ? undefined : [exitCodeOf(first.status)]);
     state.hasEnded = isKilled || exit !== undefined;

@@ -3,7 +3,7 @@
 import { pageBytes } from '../../protocol/files/pages.ts';
 import { fail, refuse, restartable } from '../calls/errors.ts';
 import type { CallOutcome } from '../calls/waits.ts';
-import { addDescriptor, descriptorAt } from '../descriptors.ts';
+import { addDescriptor, descriptorAt, freeDescriptor } from '../descriptors.ts';
 import { makeCounter } from '../event-counters.ts';
 import { findConflict, takeLock, unlock } from '../files/file-locks.ts';
 import type { DiskFile, HeldLock } from '../files/file-state.ts';
@@ -61,7 +61,8 @@ export const descriptorCalls: CallTable = {
 /** Gives two new files descriptors, and writes those to an address. */
 export function addPair(k: LinuxKernel, into: number, files: readonly OpenFile[], flags: number): void {
   k.memory.read(into, 8);
-  if (k.process.descriptors.open.size + files.length > k.process.descriptors.limit) fail('Too many open files');
+  // It gets both descriptors, or none.
+  freeDescriptor(k.process.descriptors, freeDescriptor(k.process.descriptors) + 1);
   const descriptors = files.map((file) => k.add(file, (flags & closeOnExec) !== 0));
   k.setInts(into, descriptors);
 }

@@ -67,7 +67,7 @@ const wordings: Partial<Record<AssumptionName, (parts: Parts) => string>> = {
   node: ({ subjects, word }) =>
     `${list(subjects)} ${word('uses', 'use')} no CPU time, and ${word('its', 'their')} memory is not measured, so no limit slows or ends ${word('it', 'them')}`,
   linux: ({ subjects, word }) =>
-    `${list(subjects)} ${word('uses', 'use')} no CPU time, and one thread runs at a time until its next system call, so most data races do not show`,
+    `${list(subjects.map((name) => name.replace(/^linux:/, '')))} ${word('uses', 'use')} no CPU time, and one thread runs at a time until its next system call, so most data races do not show`,
   'outside-servers': ({ subjects, word }) =>
     `${list(subjects)} ${word('is', 'are')} assumed to exist outside the cluster, and to answer every request`,
   'uncalled-services': ({ subjects, word }) =>

@@ -4,7 +4,7 @@ import { type Addon, placeOf, tokenOf } from '../actors/addons/addon.ts';
 import type { ControlPlane } from '../cluster/cluster-spec.ts';
 import { componentsOf } from '../cluster/components.ts';
 import { ownField } from '../protocol/copy-object.ts';
-import type { AddonModule } from '../runtimes/modules/addon-module.ts';
+import { type AddonModule, languageOf } from '../runtimes/modules/addon-module.ts';
 import { controlPlaneComponents, nodeComponents } from './fault-target.ts';
 
 /** A component, and where it runs. */
@@ -29,7 +29,8 @@ export function componentTableOf(modules?: readonly AddonModule[]): ComponentTab
   for (const [name, token] of Object.entries(controlPlaneComponents))
     table.set(name, { name, token, on: 'control-plane' });
   for (const [name, token] of Object.entries(nodeComponents)) table.set(name, { name, token, on: 'nodes' });
-  for (const addon of componentsOf(modules).addons) {
+  // Unchanged programs have no components, and a trace is read without them.
+  for (const addon of componentsOf(modules?.filter((module) => languageOf(module) === undefined)).addons) {
     const { name, actor, replaces } = addon;
     const entry = { name, token: tokenOf(addon), on: placeOf(addon), addon };
     if (actor !== undefined) table.set(name, entry);

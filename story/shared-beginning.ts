@@ -1,12 +1,12 @@
 /** Finds out how long the runs of two stories are the same, by comparing the stories. */
 
-import { log } from './conditions/log.ts';
-import type { LogCondition } from './format/condition-fields.ts';
-import { sourceAndLineOf } from './play/log-search.ts';
 import { dirname, join } from 'node:path';
 import { conditionParts } from './conditions/conditions.ts';
+import { log } from './conditions/log.ts';
+import type { LogCondition } from './format/condition-fields.ts';
 import type { Step } from './format/step.ts';
 import type { Story, TrafficPlan } from './format/story.ts';
+import { sourceAndLineOf } from './play/log-search.ts';
 import type { PreparedStory } from './prepared-story.ts';
 import { allActions, nestedActions } from './story-actions.ts';
 import { clusterSpecOf } from './story-cluster.ts';
@@ -60,7 +60,9 @@ function setUpOf({ story, manifests, skipsFingerprint = false }: PreparedStory):
 
 function searchedLines(story: Story): string[] {
   const parts = allConditions(story).flatMap(conditionParts);
-  const searches = parts.flatMap(({ definition, value }) => (definition === log ? sourceAndLineOf(value as LogCondition) : []));
+  const searches = parts.flatMap(({ definition, value }) =>
+    definition === log ? sourceAndLineOf(value as LogCondition) : [],
+  );
   return [...new Set(searches)].sort();
 }
 
@@ -76,7 +78,9 @@ export function canStartLate({ story, code, trustsPrograms = false }: PreparedSt
   const files = trusted.flatMap(({ file, sources }) => sources.map((source) => join(dirname(file), source)));
   if (trusted.length < addons.length || code.some((file) => !files.includes(file)) || servers !== undefined)
     return false;
-  return allConditions(story).every((one) => conditionParts(one).every(({ definition }) => !definition.begin || definition === log));
+  return allConditions(story).every((one) =>
+    conditionParts(one).every(({ definition }) => !definition.begin || definition === log),
+  );
 }
 
 /** Returns how many of the first steps are the same. */

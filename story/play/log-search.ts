@@ -24,9 +24,8 @@ export interface FoundLines {
 /** A container that runs, and how far its log has been read. */
 interface FollowedLog {
   state?: AppContainerState;
-  /** The time of the last stored line that was read, and how many have that time. Logs are rotated. */
-  storedAt: number;
-  storedCount: number;
+  /** With those that the rotation of the log has dropped since. */
+  readCount: number;
   periodicAt: number;
 }
 
@@ -63,7 +62,7 @@ export class LogSearches {
       },
       // The state of an actor is gone when its end is reported.
       sent: ({ from }) => search.holdState(from),
-      timerFired: (address) => search.holdState(address),
+      stepped: (address) => search.keepUp(address),
       ended: ({ address }) => search.end(address),
     });
   }
@@ -92,15 +91,18 @@ class LogSearch {
 
   follow(address: string): void {
     this.hasSource = true;
-    this.running.set(address, { storedAt: 0, storedCount: 0, periodicAt: 0 });
+    this.running.set(address, { readCount: 0, periodicAt: 0 });
   }
 
   holdState(address: string): void {
     const log = this.running.get(address);
-    if (log === undefined) return;
-    log.state ??= this.#engine.selfOf(address).state as AppContainerState;
-    // A log that is full loses its older half.
-    if (4 * log.state.logBytes > log.state.input.logMaxBytes) this.#readOn(log);
+    if (log !== undefined) log.state ??= this.#engine.selfOf(address).state as AppContainerState;
+  }
+
+  /** Reads a log that may soon lose its older lines. */
+  keepUp(address: string): void {
+    const log = this.running.get(address);
+    if (log?.state !== undefined && 4 * log.state.logBytes > log.state.input.logMaxBytes) this.#readOn(log);
   }
 
   end(address: string): void {
@@ -124,13 +126,10 @@ class LogSearch {
   #readOn(log: FollowedLog): void {
     if (log.state === undefined) return;
     const { input, plan, startedAt, ended } = log.state;
-    const stored = log.state.log ?? [];
-    const first = stored.findLastIndex(({ at }) => at < log.storedAt) + 1 + log.storedCount;
-    for (const { at, text } of stored.slice(first).map(readableLine)) {
+    const { log: stored = [], droppedLineCount = 0 } = log.state;
+    for (const { at, text } of stored.slice(Math.max(0, log.readCount - droppedLineCount)).map(readableLine))
       this.add(text, at);
-      log.storedCount = at === log.storedAt ? log.storedCount + 1 : 1;
-      log.storedAt = at;
-    }
+    log.readCount = droppedLineCount + stored.length;
     if (startedAt === 0 || plan?.workload.says === undefined) return;
     const untilMs = (ended?.finishedAt ?? this.#engine.now()) - startedAt;
     const facts = { config: input.config, image: input.workload, servesFromMs: plan.servesFromMs, startedAt, untilMs };

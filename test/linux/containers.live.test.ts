@@ -2,6 +2,9 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Pod } from '../../protocol/objects.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import { playStory } from '../../story/play/play-story.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
 import { hasImages } from './images/has-images.ts';
 import { LinuxPods } from './pod.ts';
 
@@ -134,6 +137,23 @@ describe.skipIf(!hasImages)('a container with real programs', { timeout: 120_000
     const name = pods.start(`cat /data/a 2>/dev/null || ${python(`${write}; ${keep}`)}`, container, spec);
     pods.cluster.engine.runFor(40_000);
     expect([pods.statusOf(name)?.restartCount, pods.cluster.logs(name)]).toEqual([1, ['new']]);
+  });
+
+  test('shows a story every line of a log that is rotated', () => {
+    const script = python(
+      'import time\nfor _ in range(3): print("LOST\\n" + ("x" * 99 + "\\n") * 9000); time.sleep(0.1)',
+    );
+    const containers = [{ name: 'main', image: 'machine', command: ['sh', '-c', `${script}; sleep 99`] }];
+    const story = {
+      name: 'a long log',
+      cluster: { nodes: 1, images: [{ image: 'machine', workload: { linux: '/' } }] },
+      manifests: [{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'app' }, spec: { containers } }],
+      end: '10s',
+      expect: [{ log: { line: 'LOST', count: 3 } }],
+    };
+    expect(
+      playStory(parseStory(JSON.stringify(story), { file: 'story.yaml', folder: '.' }), silentReporter).passed,
+    ).toBe(true);
   });
 
   test('lets time pass in a loop on the clock', () => {

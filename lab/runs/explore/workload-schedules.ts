@@ -163,7 +163,9 @@ export class WorkloadSchedules {
     for (const { process, receivers, sender } of activity.moments)
       for (const peer of [...receivers, ...(sender ? [sender] : [])]) this.#links.add(linkOf(process, peer));
     if (schedule.length === 0 && candidate.sharedMs === undefined) {
-      const startsMs = processes.flatMap(({ fromMs, listensFromMs = 0 }) => [fromMs, listensFromMs]).filter((ms) => ms < this.#horizonMs / 2);
+      const startsMs = processes
+        .flatMap(({ fromMs, listensFromMs = 0 }) => [fromMs, listensFromMs])
+        .filter((ms) => ms < this.#horizonMs / 2);
       const startedMs = Math.ceil(Math.max(0, ...startsMs)) + 100;
       const hasLateCheck = processes.some(
         (one) => one.counts.answer === 0 && !this.aim.isOfCluster(one) && actsLate(one, activity, startedMs + lateMs),

@@ -64,15 +64,18 @@ function writeLine(self: AppContainerSelf, line: LogLine | RequestLine): void {
 function storeLine(self: AppContainerSelf, line: LogLine | RequestLine): void {
   const { state } = self;
   state.log ??= [];
+  // A user's program may print more than the whole log at one moment, and a story must see all of that.
+  const isOfSameMoment = state.hasOwnLog && state.log.at(-1)?.at === line.at;
   state.log.push(line);
   state.logBytes += bytesOf(line);
-  if (state.logBytes > state.input.logMaxBytes) rotateLog(self);
+  while (state.logBytes > state.input.logMaxBytes && state.log.length > 1 && !isOfSameMoment) rotateLog(self);
 }
 
 /** Drops the older half of the log, as the kubelet rotates its files (`--container-log-max-size`). */
 function rotateLog({ state }: AppContainerSelf): void {
   const lines = state.log ?? [];
   state.log = lines.slice(lines.length >> 1);
+  state.droppedLineCount = (state.droppedLineCount ?? 0) + (lines.length >> 1);
   state.logBytes = state.log.reduce((sum, line) => sum + bytesOf(line), 0);
 }
 

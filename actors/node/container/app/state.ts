@@ -264,6 +264,8 @@ export interface AppContainerState {
   /** The latest lines of the log, and their size in bytes. */
   log: (LogLine | RequestLine)[] | undefined;
   logBytes: number;
+  /** How many lines the rotation of its log has dropped. */
+  droppedLineCount?: number;
   followers: LogFollower[] | undefined;
   /** The program's periodic lines for the followers, and until when they reach, in ms since the start of the process. */
   ahead: { lines: LogLine[]; untilMs: number } | undefined;

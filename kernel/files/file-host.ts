@@ -7,6 +7,13 @@ import type { OmissionHost } from '../calls/errors.ts';
 import type { TimeHost } from '../calls/waits.ts';
 import type { FileSystem } from './file-system.ts';
 
+/** A lock that a thread wants. With `isTest`, it only asks whether another container is in the way. */
+export interface LockRequest {
+  readonly lock: NamedLock;
+  readonly thread: number;
+  readonly isTest?: boolean;
+}
+
 export interface FileHost extends OmissionHost, TimeHost {
   readonly config: ContainerConfig;
   /** Tells the volumes of its pod from those of other pods on the node. */
@@ -24,6 +31,6 @@ export interface FileHost extends OmissionHost, TimeHost {
   fetchVolumes(thread: number): void;
   /** Counts a call that has changed a file. If it returns true, a fault has killed the container. */
   countFileCall(call: string, path: string): boolean;
-  /** Tells the node which locks the container has. If a thread wants one more, `handleLockReply` gets the answer. */
-  setLocks(held: readonly NamedLock[], wanted?: { readonly lock: NamedLock; readonly thread: number }): void;
+  /** Tells the node which locks the container has. `handleLockReply` gets the answer to a request. */
+  setLocks(held: readonly NamedLock[], request?: LockRequest): void;
 }

@@ -1,10 +1,11 @@
 /** The locks of a process. Within it they exclude each other at once. For those in volumes, it also asks its node. */
 
-import { excludes, type NamedLock } from '../../protocol/files/locks.ts';
+import { excludes, type FileLock, type NamedLock } from '../../protocol/files/locks.ts';
+import type { LocksChecked } from '../../protocol/messages/container.ts';
 import { isFolder, isInCloud } from '../../protocol/messages/volume-files.ts';
 import { fail, wouldBlock } from '../calls/errors.ts';
-import { type CallOutcome, settle, type WaitState, wake } from '../calls/waits.ts';
-import type { FileHost } from './file-host.ts';
+import { type CallOutcome, settle, type Wait, type WaitState, wake } from '../calls/waits.ts';
+import type { FileHost, LockRequest } from './file-host.ts';
 import type { DiskFile, FileState, HeldLock } from './file-state.ts';
 import { mountAt, volumePathOf } from './mounts.ts';
 
@@ -18,8 +19,25 @@ interface Locks {
 const retryMs = 50;
 
 /** Returns a lock of the process that is in the way of another. */
-export function findConflict(state: FileState, lock: HeldLock): HeldLock | undefined {
+function findConflict(state: FileState, lock: HeldLock): HeldLock | undefined {
   return heldOrWanted(state).find((one) => one.inode === lock.inode && one.owner !== lock.owner && excludes(one, lock));
+}
+
+/** Returns a lock that is in the way of another. One of another container has no owner, and the thread waits to hear of it. */
+export function testLock(
+  locks: Locks,
+  thread: number,
+  lock: HeldLock,
+): (FileLock & Partial<HeldLock>) | Wait | undefined {
+  const { host, state } = locks;
+  const answer = state.obstacles.get(thread);
+  const hasAsked = state.obstacles.delete(thread);
+  const own = findConflict(state, lock);
+  const [named] = nameLock(host, lock);
+  if (own !== undefined || hasAsked || named === undefined) return own ?? answer;
+  state.obstacles.set(thread, undefined);
+  reportLocks(locks, { lock: named, thread, isTest: true });
+  return { for: 'lock', untilMs: Number.POSITIVE_INFINITY };
 }
 
 /** Takes a lock for a thread. */
@@ -64,7 +82,17 @@ function wakeBlocked({ waits, lockQueue, blocked }: FileState): void {
 }
 
 /** Handles the node's answer. Who gets a lock also gets what its last owner has written. */
-export function handleLockReply({ host, state }: Locks, waits: WaitState, thread: number, isGranted: boolean): void {
+export function handleLockReply(
+  { host, state }: Locks,
+  waits: WaitState,
+  thread: number,
+  reply: LocksChecked['body'],
+): void {
+  const { isGranted, obstacle } = reply;
+  if (state.obstacles.has(thread)) {
+    state.obstacles.set(thread, obstacle);
+    wake(waits, thread);
+  }
   const wanted = state.wanted.get(thread);
   if (wanted === undefined) return;
   state.wanted.delete(thread);
@@ -94,9 +122,9 @@ export function releaseLocks(state: FileState, { inode }: DiskFile, owner: HeldL
 }
 
 /** Tells the node which locks the process has or is about to get. */
-export function reportLocks({ host, state }: Locks, wanted?: { lock: NamedLock; thread: number }): void {
+export function reportLocks({ host, state }: Locks, request?: LockRequest): void {
   const held = heldOrWanted(state).flatMap((lock) => nameLock(host, lock));
-  host.setLocks(held, wanted);
+  host.setLocks(held, request);
   state.hasOtherLocks = false;
 }
 

@@ -105,6 +105,8 @@ export interface FileState {
   /** The watches of inotify, by the numbers of their inodes, and how many renames they have reported. */
   readonly watches: Map<number, Set<FileWatch>>;
   renameCount: number;
+  /** The threads that have asked the node what is in the way of a lock, each with the answer once it has come. */
+  readonly obstacles: Map<number, FileLock | undefined>;
   /** The numbers of the errors with which the disk has failed its calls. */
   readonly diskErrors: Set<number>;
   /** The files of volumes that it has read, by their paths, with how long it had run at the time. */
@@ -123,6 +125,7 @@ export function initialFiles(waits: WaitState): FileState {
     renameCount: 0,
     hasOtherLocks: false,
     wanted: new Map(),
+    obstacles: new Map(),
     diskErrors: new Set(),
     reads: new Map(),
   };

@@ -2,10 +2,10 @@
 
 import { pageBytes } from '../../protocol/files/pages.ts';
 import { fail, refuse, restartable } from '../calls/errors.ts';
-import type { CallOutcome } from '../calls/waits.ts';
+import { type CallOutcome, isWait } from '../calls/waits.ts';
 import { addDescriptor, descriptorAt, freeDescriptor } from '../descriptors.ts';
 import { makeCounter } from '../event-counters.ts';
-import { findConflict, takeLock, unlock } from '../files/file-locks.ts';
+import { takeLock, testLock, unlock } from '../files/file-locks.ts';
 import type { DiskFile, HeldLock } from '../files/file-state.ts';
 import { openFlags, readOnly, writeOnly } from '../files/open-flags.ts';
 import type { OpenFile } from '../open-files.ts';
@@ -169,14 +169,14 @@ function lockRange(k: LinuxKernel, file: DiskFile, command: string, at: number):
   const owner = command.startsWith('OFD') ? file : k.process.pid;
   const lock = { kind: 'fcntl', inode, owner, isExclusive: type === 'write', start, end } as const;
   if (command.endsWith('GETLK')) {
-    if (k.tree.mountOf(inode.path).volume) k.host.notSimulated('F_GETLK for the locks of other containers');
-    const other = findConflict(files, lock);
+    const other = testLock(k.tree, k.thread, lock);
+    if (isWait(other)) return other;
     const answer = Buffer.alloc(other === undefined ? 2 : 28);
     answer.writeInt16LE(other === undefined ? lockTypes.indexOf('none') : Number(other.isExclusive));
     if (other !== undefined) {
       writeNumber(answer, 8, other.start);
       writeNumber(answer, 16, other.end === Number.MAX_SAFE_INTEGER ? 0 : other.end - other.start);
-      answer.writeInt32LE(typeof other.owner === 'number' ? other.owner : -1, 24);
+      answer.writeInt32LE(typeof other.owner === 'object' ? -1 : (other.owner ?? 0), 24);
     }
     k.setBytes(at, answer);
   } else if (type === 'none') unlock(files, lock);

@@ -69,7 +69,8 @@ export function withProcessFiles(store: FileStore, k: ProcessKernel): FileStore 
       if (isAttributes) return entry === undefined ? removed : formatAttributes(inodeOf(entry, store.startedAt));
       return entry?.type === 'file' ? entry.text : undefined;
     },
-    keys(directory = '/') {
+    keys(directory) {
+      if (directory === undefined) return store.keys();
       const entry = ownPath.test(directory) ? find(directory) : undefined;
       if (entry?.type === 'directory') return entry.names().map((name) => attributesKey(`${directory}/${name}`));
       const ids = directory === '/proc' ? [...k.table.processes.keys(), 'thread-self'] : [];

@@ -33,7 +33,13 @@ export function characterOf({ settings }: Terminal, name: keyof typeof specials)
 }
 
 export function unreadInTerminal({ terminal, isMaster }: Pick<TerminalEnd, 'terminal' | 'isMaster'>): number {
-  return isMaster ? terminal.shown.length : terminal.typed.reduce((sum, { length }) => sum + length, 0);
+  if (isMaster) return terminal.shown.length;
+  return terminal.typed.reduce((sum, line) => sum + line.length - Number(endsWithMark(terminal, line)), 0);
+}
+
+/** A line that was ended with Ctrl-D has a zero in place of that, which no reader gets in canonical mode. */
+function endsWithMark(terminal: Terminal, line: readonly number[]): boolean {
+  return line.at(-1) === 0 && has(terminal, 'canonical');
 }
 
 function hasRoom({ terminal, isMaster }: TerminalEnd): boolean {
@@ -90,6 +96,7 @@ export function readTerminal(waits: WaitState, end: TerminalEnd, into: Uint8Arra
   const source = isMaster ? shown : typed[0];
   if (source === undefined || !(isMaster || hasInput(terminal) || source.length >= into.length)) return undefined;
   const wasFull = unreadInTerminal(end) >= bufferBytes;
+  if (!isMaster && endsWithMark(terminal, source) && source.length <= into.length + 1) source.pop();
   const bytes = source.splice(0, into.length);
   into.set(bytes);
   if (!isMaster && source.length === 0) typed.shift();
@@ -171,7 +178,7 @@ function edit(terminal: Terminal, byte: number, is: (name: keyof typeof specials
   } else if (isExtended && is('literal')) {
     terminal.isLiteral = true;
     if (has(terminal, 'echo') && has(terminal, 'echoControl')) terminal.shown.push(94, 8);
-  } else if (is('end')) typed.push(line.splice(0));
+  } else if (is('end')) typed.push([...line.splice(0), 0]);
   else if (byte === newline || is('endOfLine')) {
     if (byte !== newline) echo(terminal, byte);
     else if (has(terminal, 'echo') || has(terminal, 'echoNewline')) show(terminal, byte);

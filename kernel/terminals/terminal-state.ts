@@ -64,7 +64,7 @@ export interface Terminal {
   settings: TerminalSettings;
   /** Its rows and columns, and its size in pixels. */
   size: readonly number[];
-  /** What the programs can read: in canonical mode one entry for each line, of which an empty one is the end of the file. */
+  /** What the programs can read: in canonical mode one entry for each line. */
   typed: number[][];
   /** The line that is being edited, and whether the next character is taken as it is. */
   line: number[];

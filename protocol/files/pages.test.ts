@@ -1,7 +1,7 @@
-/** Reading a sparse file. */
+/** Reading and writing a sparse file. */
 
 import { expect, test } from 'vitest';
-import { emptyFile, pageBytes, readPages, withWrite } from './pages.ts';
+import { changedPages, emptyFile, pageAt, pageBytes, readPages, withSize, withWrite } from './pages.ts';
 
 const file = withWrite(withWrite(emptyFile, pageBytes - 2, '\x01\xfe\xff'), 3 * pageBytes, '\x80');
 
@@ -15,4 +15,18 @@ test.each([
     readPages(file, start, into);
     expect([...into]).toEqual(bytes);
   }
+});
+
+test('a large file has every write, and most of them leave its table of extents alone', () => {
+  const pages = Array.from({ length: 200 }, (_, i) => (i * 7919) % 20_000);
+  let large = withSize(emptyFile, 20_000 * pageBytes);
+  const tables = new Set<object>();
+  for (const page of pages) {
+    const before = large;
+    large = withWrite(large, page * pageBytes, `${page}`);
+    tables.add(large.extents);
+    expect(changedPages(before, large)).toEqual([page]);
+  }
+  expect(pages.map((page) => pageAt(large, page))).toEqual(pages.map(String));
+  expect(tables.size).toBeLessThan(15);
 });

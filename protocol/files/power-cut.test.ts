@@ -19,7 +19,9 @@ const create = (path: string): FileChange => ({ do: 'put', path, content: '', at
 const write = (path: string, bytes: string, at = 0): FileChange => ({ do: 'write', path, at, bytes });
 const sync = (path: string): FileChange => ({ do: 'sync', path });
 const resize = (size: number): FileChange => ({ do: 'resize', path: 'db', size });
-const rename: FileChange = { do: 'rename', path: 'new', to: 'db' };
+const remove = (path: string): FileChange => ({ do: 'put', path });
+const rename = { do: 'rename', path: 'new', to: 'db' } as const;
+const link: FileChange = { ...rename, do: 'link' };
 /** Returns a page for each letter. */
 const pages = (letters: string) => letters.replace(/./g, (letter) => letter.repeat(pageBytes));
 const cached = (changes: FileChange[], ageMs = 0) => changes.map((change) => ({ change, ageMs, isWhole: false }));
@@ -48,6 +50,16 @@ test.each<[string, FileTable, FileChange[], string[]]>([
   ['a rename after a sync is atomic', { db: 'a' }, [create('new'), write('new', 'b'), sync('new'), rename], ['a', 'b']],
   ['a rename may overtake the data', {}, [create('new'), write('new', 'b'), rename], ['', 'b', 'missing']],
   ['a sync follows a rename', {}, [create('new'), write('new', 'b'), rename, sync('db')], ['b']],
+  ['a link may overtake the data', {}, [create('new'), write('new', 'b'), link, remove('new'), sync('')], ['', 'b']],
+  ['a sync follows a link', {}, [create('new'), write('new', 'b'), link, remove('new'), sync('db')], ['b']],
+  ['a write reaches all names', { new: 'a' }, [link, { ...write('new', 'b'), otherPaths: ['db'] }, sync('db')], ['b']],
+  ['an exchange is atomic', { db: 'a', new: 'b' }, [{ ...rename, do: 'exchange' }], ['a', 'b']],
+  [
+    'an exchange saves no data',
+    { db: 'a', new: 'b' },
+    [write('new', 'c'), { ...rename, do: 'exchange' }, sync('new')],
+    ['b', 'c'],
+  ],
   ['rewriting may leave nothing', { db: 'a' }, [resize(0), write('db', 'b')], ['', 'a', 'b']],
   ['a larger size saves no data', { db: 'a' }, [write('db', 'b'), resize(2), sync('other')], ['a\0', 'b\0']],
   ['a smaller size saves no data', { db: 'aa' }, [write('db', 'bb'), resize(1), sync('other')], ['a', 'b']],

@@ -234,10 +234,13 @@ interface ChangeBatch {
   after: number;
   changes: readonly FileChange[];
 }
-/** Tells the runtime which locks a container has in volumes, and asks for one more. Reply: `locks.checked`. */
-export type LocksSet = Message<'locks.set', { containerId: string; held: readonly NamedLock[]; wanted?: NamedLock }>;
+/** Tells the runtime which locks a container has in volumes, and asks for one more, or only what is in the way of a `tested` one. Reply: `locks.checked`. */
+export type LocksSet = Message<
+  'locks.set',
+  { containerId: string; held: readonly NamedLock[]; wanted?: NamedLock; tested?: NamedLock }
+>;
 /** Whether the container has got the lock, since no other one on the node excludes it. */
-export type LocksChecked = Message<'locks.checked', { isGranted: boolean }>;
+export type LocksChecked = Message<'locks.checked', { isGranted: boolean; obstacle?: NamedLock }>;
 
 /** A fault: the program keeps running but does not respond, until `container.resume`. */
 export type ContainerHang = Message<'container.hang', undefined>;

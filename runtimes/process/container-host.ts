@@ -3,6 +3,7 @@
 import { kernelRelease, usualMachine } from '../../actors/node/container/app/proc-files.ts';
 import { systemCall } from '../../actors/node/container/system-call.ts';
 import type { WakeTimer } from '../../kernel/calls/waits.ts';
+import type { LockRequest } from '../../kernel/files/file-host.ts';
 import type { Host } from '../../kernel/host.ts';
 import type { DnsQuery } from '../../kernel/sockets/dns.ts';
 import type { SocketLink } from '../../kernel/sockets/network-host.ts';
@@ -98,10 +99,17 @@ export class ContainerHost implements Host {
   countFileCall(call: string, path: string) {
     return this.#process.countFileCall(call, path);
   }
-  setLocks(held: readonly NamedLock[], wanted?: { readonly lock: NamedLock; readonly thread: number }) {
+  setLocks(held: readonly NamedLock[], request?: LockRequest) {
     const { input, actor } = this.#process;
-    const body = { containerId: input.containerId, held, ...(wanted && { wanted: wanted.lock }) };
-    actor.request<LocksSet>(input.runtime, 'locks.set', body, { ...systemCall, note: { locker: wanted?.thread ?? 0 } });
+    const body = {
+      containerId: input.containerId,
+      held,
+      ...(request && { [request.isTest ? 'tested' : 'wanted']: request.lock }),
+    };
+    actor.request<LocksSet>(input.runtime, 'locks.set', body, {
+      ...systemCall,
+      note: { locker: request?.thread ?? 0 },
+    });
   }
 
   openPort(protocol: SocketLink['protocol'], { ip, port }: SocketAddress) {

@@ -63,7 +63,7 @@ export function kernelProgram<State extends UnchangedState>(
       'locks.checked'(process, { note, body }: WithNote<LocksChecked, { locker: number }>) {
         if ((process.state as State | undefined)?.hasEnded !== false || note.locker === 0) return;
         const { files, waits } = process.state;
-        handleLockReply({ host: new ContainerHost(process), state: files }, waits, note.locker, body.isGranted);
+        handleLockReply({ host: new ContainerHost(process), state: files }, waits, note.locker, body);
         step(runtime, process);
       },
     },

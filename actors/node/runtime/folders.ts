@@ -87,13 +87,15 @@ export function syncFolders(self: RuntimeSelf): void {
 
 /** Notes a container's locks, and grants one more unless another container excludes it. Locks end with their container. */
 export function setLocks(self: RuntimeSelf, event: LocksSet): void {
-  const { containerId, held, wanted } = event.body;
+  const { containerId, held, wanted, tested } = event.body;
   const own = self.state.containers.get(containerId);
   const others = [...self.state.containers.values()].flatMap((one) =>
     one === own || one.isEnding || one.record.status.state === 'exited' ? [] : (one.locks?.held ?? []),
   );
-  const isGranted = wanted !== undefined && !others.some((one) => one.file === wanted.file && excludes(one, wanted));
+  const asked = wanted ?? tested;
+  const obstacle = asked && others.find((one) => one.file === asked.file && excludes(one, asked));
+  const isGranted = wanted !== undefined && obstacle === undefined;
   if (own !== undefined && event.request >= (own.locks?.request ?? 0))
     own.locks = { request: event.request, held: isGranted ? [...held, wanted] : held };
-  self.reply<LocksChecked>(event, 'locks.checked', { isGranted });
+  self.reply<LocksChecked>(event, 'locks.checked', { isGranted, ...(tested && obstacle && { obstacle }) });
 }

@@ -2,6 +2,7 @@
  * `node kernel/linux/testing/record.ts` makes the calls of all scripts on Linux, and rewrites their transcripts, or those of one
  * file, such as `pipes.txt`. With seeds,
  * such as `100..300`, it writes nothing, and prints where the kernel differs for the scripts that those generate.
+ * A theme after them, such as `links`, leaves out the others.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -14,6 +15,7 @@ import { TestHost } from './test-host.ts';
 
 const generatedFile = 'generated.txt';
 const keptSeeds = 20;
+const [, , argument = '', theme = ''] = process.argv;
 
 /** Returns the transcripts of Linux. */
 function record(all: ReadonlyMap<string, readonly string[]>): Map<string, string[]> {
@@ -32,7 +34,8 @@ function record(all: ReadonlyMap<string, readonly string[]>): Map<string, string
 }
 
 function compare(firstSeed: number, lastSeed: number): void {
-  const transcripts = record(generateScripts(firstSeed, lastSeed));
+  const scripts = [...generateScripts(firstSeed, lastSeed)].filter(([title]) => title.startsWith(theme));
+  const transcripts = record(new Map(scripts));
   let differentCount = 0;
   for (const [title, expected] of transcripts) {
     const played = new TestHost().play(expected);
@@ -47,7 +50,6 @@ function compare(firstSeed: number, lastSeed: number): void {
   process.exitCode = Number(differentCount > 0);
 }
 
-const [, , argument = ''] = process.argv;
 const [firstSeed, lastSeed] = /^\d/.test(argument) ? argument.split('..').map(Number) : [];
 if (firstSeed !== undefined) compare(firstSeed, lastSeed ?? firstSeed);
 else

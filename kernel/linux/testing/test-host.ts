@@ -109,6 +109,7 @@ export class TestHost extends Loopback implements Host {
 
   setLocks(_: readonly NamedLock[], wanted?: { readonly thread: number }): void {
     const { files, waits } = this.state;
-    if (wanted) this.later(() => handleLockReply({ host: this, state: files }, waits, wanted.thread, true));
+    if (wanted)
+      this.later(() => handleLockReply({ host: this, state: files }, waits, wanted.thread, { isGranted: true }));
   }
 }

@@ -60,8 +60,11 @@ function apartFrom(matchLabels: object): object {
 export function storeStory(server: TestServer, faults: readonly object[]): object {
   const containers = [{ ...containerOf(server, 'client'), command: ['keep-adding', 'server'] }];
   const spec = { affinity: apartFrom({ app: 'server' }), containers };
-  const stored = (round: number) => ({ when: { log: { line: 'entries now', count: `>= ${3 * round}` } }, within: '3m' });
+  const stored = (round: number) => ({
+    when: { log: { line: 'entries now', count: `>= ${3 * round}` } },
+    within: '3m',
+  });
   const story = [...faults, { say: 'The server has recovered.' }].map((step, i) => ({ ...stored(i + 1), ...step }));
-  const fields = { story, expect: [{ log: { line: 'LOST', count: 0 } }, { ready: 'all', within: '1m' }] };
+  const fields = { story, expect: [{ ready: 'all', within: '1m' }, { log: { line: 'LOST', count: 0 } }] };
   return serverStory(server, fields, { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'client' }, spec });
 }

@@ -30,8 +30,9 @@ export interface Thread {
   cpuNs: number;
   /** What a reading of the clock takes. That grows while it does nothing else. */
   readingNs: number;
-  /** The real CPU time since its last call. */
+  /** Since its last call: the real CPU time, and the virtual time for which it has spun. */
   busyMs: number;
+  spunMs: number;
 
   mask: bigint;
   /** Its own mask, while a call such as `ppoll` has set another. */
@@ -229,6 +230,7 @@ export function addThread(table: ProcessTable, process: Process, id: number, nam
     cpuNs: 0,
     readingNs: readingNsMin,
     busyMs: 0,
+    spunMs: 0,
     mask,
     maskAfterCall: undefined,
     pending: [],

@@ -25,6 +25,8 @@ export type ThreadStop =
   | { readonly is: 'fault'; readonly info: SignalInfo }
   /** It has read the clock for as long as it may. */
   | { readonly is: 'late' }
+  /** It is in a loop that only another thread or a signal can end. */
+  | { readonly is: 'spinning' }
   /** Its process has used so much real CPU time since the last such stop. They come at other places in every run. */
   | { readonly is: 'busy'; readonly cpuMs: number };
 

@@ -2,7 +2,7 @@
 
 import { errnoOf, interrupted, restartable } from '../calls/errors.ts';
 import { callEntryWith } from '../linux/linux-calls.ts';
-import type { SignalInfo } from '../signal-queues.ts';
+import { type SignalInfo, signals } from '../signal-queues.ts';
 import { familyCalls } from './calls/family-calls.ts';
 import { futexCalls } from './calls/futex-calls.ts';
 import { ipcCalls } from './calls/ipc-calls.ts';
@@ -14,8 +14,16 @@ import { userCalls } from './calls/user-calls.ts';
 import { endProcess } from './life-cycle.ts';
 import type { ProcessKernel } from './process-kernel.ts';
 import { type Process, readingNsMin, type Thread } from './process-table.ts';
-import type { PendingCall } from './processor.ts';
-import { actionFlags, actionOf, deliverSignals, forceSignal, nextSignalOf, restoreMask } from './signals.ts';
+import type { PendingCall, ThreadStop } from './processor.ts';
+import {
+  actionFlags,
+  actionOf,
+  deliverSignals,
+  forceSignal,
+  kernelSignal,
+  nextSignalOf,
+  restoreMask,
+} from './signals.ts';
 import { fireCpuTimers, fireTimers, nextTimerNs } from './timers.ts';
 
 /** What the runtime adds to a step. */
@@ -27,6 +35,8 @@ export interface Supervisor {
   onCall(): boolean;
   /** A thread has computed for `busyMs` without a call. Returns whether it may go on now. */
   onBusy(thread: Thread): boolean;
+  /** A process is about to be killed for a loop without calls. */
+  onEndless(process: Process, what: string): void;
   /** A signal is about to end a process. */
   onFatal(process: Process, info: SignalInfo): void;
 }
@@ -48,6 +58,9 @@ const readingNsMax = 4000;
 /** How far the clock of a busy container gets ahead of the cluster's in one step, and that of one which only naps. */
 const busyLeadNs = 1_000_000;
 const idleLeadNs = 100_000;
+/** After so much real CPU time without a call a thread is ended, or if it spins, after so much virtual time. */
+const loopMsMax = 20_000;
+const spinMsMin = 0.01;
 /** After one call in so many, another thread goes on. */
 const switchOdds = 16;
 /** One in so many of the calls of a thread pool takes longer, by up to that time. */
@@ -88,7 +101,7 @@ function endDoomed(k: ProcessKernel, supervisor: Supervisor): void {
 
 /** Gives a thread its turn. Returns false if the step has to end. */
 function runThread(k: ProcessKernel, supervisor: Supervisor, thread: Thread, untilNs: number): boolean {
-  const { table, processor } = k;
+  const { table } = k;
   const { clock } = table;
   const { woken } = k.state.waits;
   const { id, process } = thread;
@@ -101,24 +114,9 @@ function runThread(k: ProcessKernel, supervisor: Supervisor, thread: Thread, unt
       process.stopped.add(id);
       return true;
     }
-    if (thread.call === undefined) {
-      const beforeNs = clock.nowNs;
-      clock.readingNs = thread.readingNs;
-      let stop = processor.run(id, clock);
-      for (; stop.is === 'busy'; stop = processor.run(id, clock)) {
-        thread.busyMs += stop.cpuMs;
-        if (!supervisor.onStop() || !supervisor.onBusy(thread)) return false;
-      }
-      if (!supervisor.onStop()) return false;
-      thread.busyMs = 0;
-      clock.nowNs += callNs;
-      thread.cpuNs += clock.nowNs - beforeNs;
-      process.cpuNs += clock.nowNs - beforeNs;
-      table.unmeasuredWork++;
-      if (process.timers.size > 0) fireCpuTimers(k);
-      if (stop.is === 'call') thread.call = stop;
-      else if (stop.is === 'fault') forceSignal(k, thread, stop.info);
-    }
+    const stop = thread.call === undefined ? runOwnCode(k, supervisor, thread) : 'call';
+    if (stop === undefined) return false;
+    if (stop === 'spinning') return holdSpinning(k, supervisor, thread);
     const { call } = thread;
     const name = call === undefined ? '' : (k.abi.nameOf(call.number) ?? '');
     // A loop on the clock lets time pass ever faster.
@@ -139,6 +137,47 @@ function runThread(k: ProcessKernel, supervisor: Supervisor, thread: Thread, unt
       return mayGoOn;
     }
   }
+}
+
+/** Lets a thread run to its next stop. Returns what that is, or undefined if the step has to end. */
+function runOwnCode(k: ProcessKernel, supervisor: Supervisor, thread: Thread): ThreadStop['is'] | undefined {
+  const { table, processor } = k;
+  const { clock } = table;
+  const { id, process } = thread;
+  const beforeNs = clock.nowNs;
+  clock.readingNs = thread.readingNs;
+  let stop = processor.run(id, clock);
+  for (; stop.is === 'busy'; stop = processor.run(id, clock)) {
+    thread.busyMs += stop.cpuMs;
+    if (!supervisor.onStop()) return undefined;
+    if (thread.busyMs >= loopMsMax) return void endLoop(k, supervisor, thread);
+    if (!supervisor.onBusy(thread)) return undefined;
+  }
+  if (!supervisor.onStop()) return undefined;
+  thread.busyMs = 0;
+  if (stop.is !== 'spinning') thread.spunMs = 0;
+  clock.nowNs += callNs;
+  thread.cpuNs += clock.nowNs - beforeNs;
+  process.cpuNs += clock.nowNs - beforeNs;
+  table.unmeasuredWork++;
+  if (process.timers.size > 0) fireCpuTimers(k);
+  if (stop.is === 'call') thread.call = stop;
+  else if (stop.is === 'fault') forceSignal(k, thread, stop.info);
+  return stop.is;
+}
+
+/** Lets time pass for a thread that spins, ever more of it, so that the others can end its loop. */
+function holdSpinning(k: ProcessKernel, supervisor: Supervisor, thread: Thread): true {
+  const holdMs = Math.max(spinMsMin, thread.spunMs / 4);
+  if (thread.spunMs >= loopMsMax) endLoop(k, supervisor, thread);
+  else k.host.wakeAt(k.host.monotonic() + holdMs, thread.id);
+  thread.spunMs += holdMs;
+  return true;
+}
+
+function endLoop({ table }: ProcessKernel, supervisor: Supervisor, { process }: Thread): void {
+  supervisor.onEndless(process, `a thread has run for ${loopMsMax / 1000} s without a system call`);
+  table.doomed.set(process, kernelSignal(signals.kill));
 }
 
 /** Makes the call of a thread, or makes it again after a wait. Returns whether the thread can go on. */

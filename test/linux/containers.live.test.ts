@@ -161,9 +161,9 @@ describe.skipIf(!hasImages)('a container with real programs', { timeout: 120_000
     expect(pods.run(python('import time; end = time.time() + 3\nwhile time.time() < end: pass')).code).toBe(0);
   });
 
-  test('ends and names a loop that never makes a call', () => {
+  test.each(['while True: pass', 'for count in range(10**18): pass'])('ends and names the loop "%s"', (loop) => {
     using pods = new LinuxPods();
-    expect(pods.run(python('while True: pass')).code).toBe(137);
+    expect(pods.run(python(loop)).code).toBe(137);
     expect(pods.omissions).toEqual([expect.stringMatching(/20 s without a system call" at .*python/)]);
   });
 });

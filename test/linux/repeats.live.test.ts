@@ -14,12 +14,13 @@ import { eventually } from '../hosts/eventually.ts';
 import { hasImages } from './images/has-images.ts';
 import { LinuxPods } from './pod.ts';
 
-/** Threads race for a list, and a child counts in shared memory. It shows random numbers, addresses and the time. */
+/** Threads race for a list, and a child counts in shared memory. The main thread spins until that begins. It shows random numbers, addresses and the time. */
 const racing = `
 import mmap, os, random, threading, time
 order, shared = [], mmap.mmap(-1, 1)
 if os.fork() == 0:
-    while True: shared[0] += 1; time.sleep(0.3)
+    while True: time.sleep(0.3); shared[0] += 1
+while not shared[0]: pass
 def work(name):
     for turn in range(20): time.sleep(0.25); order.append(name); os.getppid()
 threads = [threading.Thread(target=work, args=[name]) for name in "abc"]

@@ -10,7 +10,7 @@ import { ContainerKernel } from '../../../kernel/processes/container-kernel.ts';
 import { endProcess } from '../../../kernel/processes/life-cycle.ts';
 import type { Process, Thread } from '../../../kernel/processes/process-table.ts';
 import { runThreads, type Supervisor } from '../../../kernel/processes/scheduler.ts';
-import { kernelSignal, sendSignal } from '../../../kernel/processes/signals.ts';
+import { sendSignal } from '../../../kernel/processes/signals.ts';
 import { nameOfSignal, origins, parseSignal, type SignalInfo, signals } from '../../../kernel/signal-queues.ts';
 import { readNow, writeNow } from '../../../kernel/transfers.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
@@ -25,9 +25,7 @@ import { endCommand, passOutput } from './commands.ts';
 import { LinuxHost } from './linux-host.ts';
 import { type Command, type LinuxProcess, type LinuxState, mainCommand } from './state.ts';
 
-/** The real CPU time after which a thread that makes no call is ended. */
-const busyMsMax = 20_000;
-/** In a live cluster, such a thread lets everything else go on for this long after each tick. */
+/** In a live cluster, a thread that computes for long lets everything else go on for this long after each tick. */
 const busyPauseMs = 50;
 /** The node hears of the memory after so many calls and mapped pages, but not too often, and in any case now and then. */
 const measuring = { work: 1000, afterMsMin: 100, afterMsMax: 30_000 } as const;
@@ -154,18 +152,12 @@ export class LinuxStep implements Supervisor {
     return !this.#kernel.isKilled();
   }
 
-  onBusy({ id, process, busyMs }: Thread): boolean {
+  onEndless({ executable }: Process, what: string): void {
+    reportAssumedCrash(this.#process, what, executable);
+  }
+
+  onBusy({ id, busyMs }: Thread): boolean {
     const k = this.#kernel;
-    if (busyMs >= busyMsMax) {
-      reportAssumedCrash(
-        this.#process,
-        `a thread has computed for ${busyMsMax / 1000} s without a system call`,
-        process.executable,
-      );
-      k.table.doomed.set(process, kernelSignal(signals.kill));
-      return false;
-    }
-    // One tick may come at any moment.
     if (!this.#state.memory.isLive || busyMs <= 2 * busyPauseMs) return true;
     k.table.clock.nowNs += busyPauseMs * 1e6;
     k.state.waits.woken.push(id);

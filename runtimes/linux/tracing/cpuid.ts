@@ -4,10 +4,9 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import type * as Iced from 'iced-x86';
 import { protections } from '../../../kernel/memory/address-space.ts';
 import { type ElfFile, parseElf, segmentTypes } from '../../../kernel/processes/elf-files.ts';
+import { loadDecoder } from './spins.ts';
 
 const cpuid = Buffer.of(0x0f, 0xa2);
 export const replacedCpuid = Buffer.of(0x0f, 0x04);
@@ -58,7 +57,7 @@ export function findPatches(path: string): readonly Patch[] {
 
 /** Decoding falls into step after a few instructions, and data soon has an invalid one. */
 function isInstruction(code: Buffer, place: number, functionStart: number | undefined): boolean {
-  const { Decoder, Instruction }: typeof Iced = createRequire(import.meta.url)('iced-x86');
+  const { Decoder, Instruction } = loadDecoder();
   const start = functionStart ?? Math.max(0, place - leadBytes);
   const decoder = new Decoder(64, code.subarray(start, place + leadBytes), 0);
   const instruction = new Instruction();

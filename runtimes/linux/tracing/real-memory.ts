@@ -13,6 +13,9 @@ export interface ThreadContext {
   changed: 'none' | 'result' | 'all';
   /** During its turn: up to which time it may read the clock without a call. */
   limitNs?: number | undefined;
+  /** How many ticks its turn has had, and whether its last turn has ended in a spin. */
+  tickCount?: number;
+  wasSpinning?: boolean;
 }
 
 export class RealMemory {

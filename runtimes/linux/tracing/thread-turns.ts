@@ -7,6 +7,7 @@ import { describeProcessor, replacedCpuid } from './cpuid.ts';
 import { firstProcess } from './first-process.ts';
 import { getWord, setWord } from './own-calls.ts';
 import type { ThreadContext } from './real-memory.ts';
+import { roundMax, stopsInSpin } from './spins.ts';
 import { clockWords } from './stub.ts';
 import { places, stops, tickMs } from './tracee.ts';
 
@@ -20,8 +21,6 @@ const wallClocks = [0, 5];
 let shownOffsetUs = 0;
 
 export function runThread(thread: ThreadContext, clock: ThreadClock): ThreadStop {
-  const { memory, registers } = thread;
-  const { tracee } = memory;
   const { ints, bytes } = firstProcess().shared;
   if (shownOffsetUs !== clock.wallOffsetUs)
     for (const id of wallClocks)
@@ -30,19 +29,36 @@ export function runThread(thread: ThreadContext, clock: ThreadClock): ThreadStop
   thread.limitNs ??= clock.nowNs + readingsMax * clock.readingNs;
   setWord(ints, clockWords.limit, thread.limitNs);
   setWord(ints, clockWords.step, clock.readingNs);
-  bringHere(tracee);
+  bringHere(thread.memory.tracee);
+  setWord(ints, clockWords.now, clock.nowNs);
+  const stop = spins(thread) ? ({ is: 'spinning' } as const) : runToStop(thread, clock);
+  // A tick must leave no trace, so the turn goes on afterwards with the same limit.
+  thread.tickCount = stop.is === 'busy' ? (thread.tickCount ?? 0) + 1 : 0;
+  if (stop.is !== 'busy') thread.limitNs = undefined;
+  thread.wasSpinning = stop.is === 'spinning';
+  return stop;
+}
+
+/** Looks for a spin ever less often and ever longer, so that a long computation is not slowed down. */
+function spins(thread: ThreadContext): boolean {
+  const { memory, registers, tickCount = 0, wasSpinning } = thread;
+  if (!wasSpinning && (tickCount < 2 || !Number.isInteger(Math.log2(tickCount)))) return false;
+  memory.load(thread);
+  return stopsInSpin(memory.tracee, registers, wasSpinning ? roundMax : Math.min(roundMax, 64 * tickCount));
+}
+
+function runToStop(thread: ThreadContext, clock: ThreadClock): ThreadStop {
+  const { memory, registers, limitNs = 0 } = thread;
+  const { ints } = firstProcess().shared;
   for (;;) {
     memory.load(thread);
-    setWord(ints, clockWords.now, clock.nowNs);
-    const signal = tracee.run();
+    const signal = memory.tracee.run();
     clock.nowNs = getWord(ints, clockWords.now);
-    tracee.getRegisters(registers);
-    // A tick must leave no trace, so the turn goes on afterwards with the same limit.
+    memory.tracee.getRegisters(registers);
     if (signal === stops.tick) return { is: 'busy', cpuMs: tickMs };
     const stop = signal === stops.call ? callOf(registers) : handleSignal(thread, signal, clock);
-    if (stop === undefined && clock.nowNs < thread.limitNs) continue;
-    thread.limitNs = undefined;
-    return stop ?? { is: 'late' };
+    if (stop !== undefined || clock.nowNs >= limitNs) return stop ?? { is: 'late' };
+    setWord(ints, clockWords.now, clock.nowNs);
   }
 }
 

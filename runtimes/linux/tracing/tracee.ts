@@ -38,7 +38,7 @@ export const registerCount = 27;
 /** Why it has stopped, if not for another signal. The tick is SIGVTALRM, which the program never sees. */
 export const stops = { call: 0x85, trap: 5, tick: 26 } as const;
 /** The CPU time between two ticks. */
-export const tickMs = 100;
+export const tickMs = 25;
 
 /** A real system call: its name, and its arguments. A text is passed by its address. */
 export type RealCall = readonly [name: string, ...args: (number | string | Buffer)[]];
@@ -47,6 +47,7 @@ const requests = {
   pokeText: 4,
   pokeUser: 6,
   resume: 7,
+  step: 9,
   getRegisters: 12,
   setRegisters: 13,
   emulate: 31,
@@ -171,6 +172,14 @@ export class Tracee {
   /** Lets the program run to its next system call or signal, which is not delivered. */
   run(): number {
     return this.#go(requests.emulate);
+  }
+
+  /** Lets it execute one instruction, which must be no system call, and gets its registers. Returns false if that faults. */
+  step(into: Int32Array): boolean {
+    let stop = this.#go(requests.step);
+    while (stop === stops.tick) stop = this.#go(requests.step);
+    this.getRegisters(into);
+    return stop === stops.trap;
   }
 
   #go(request: number): number {

@@ -89,7 +89,7 @@ export function writeNow(
       return writeUnix(network, file, bytes, enclosures, envelope?.to as UnixSocket | undefined);
     }
     case 'netlink':
-      return writeNetlink(network, file, bytes, kernel.process.pid);
+      return writeNetlink(network, file, bytes, kernel.process.pid, kernel.user.capabilities.includes('NET_ADMIN'));
     case 'pipe':
       return writePipe(network.waits, file, bytes);
     case 'counter':

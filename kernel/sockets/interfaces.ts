@@ -23,6 +23,9 @@ export interface PodInterface {
 export function interfacesOf(podIp: string): PodInterface[] {
   const bytes = podIp.split('.').map(Number);
   const loopback6 = { bytes: [...Array<number>(15).fill(0), 1], prefixLength: 128 };
+  const hardwareAddress = [0x0a, 0x58, ...bytes];
+  // It leads nowhere, but with it the C library also looks for addresses of IPv6, as in a real pod.
+  const linkLocal = [0xfe, 0x80, 0, 0, 0, 0, 0, 0, 0x08, ...hardwareAddress.slice(1).toSpliced(2, 0, 0xff, 0xfe)];
   return [
     {
       index: 1,
@@ -39,8 +42,8 @@ export function interfacesOf(podIp: string): PodInterface[] {
       flags: 0x1_1043,
       mtu: 1500,
       hardwareType: 1,
-      hardwareAddress: [0x0a, 0x58, ...bytes],
-      addresses: [{ bytes, prefixLength: 24, broadcast: bytes.with(3, 255) }],
+      hardwareAddress,
+      addresses: [{ bytes, prefixLength: 24, broadcast: bytes.with(3, 255) }, { bytes: linkLocal, prefixLength: 64 }],
     },
   ];
 }

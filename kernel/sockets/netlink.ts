@@ -25,18 +25,18 @@ export function readNetlink({ received }: NetlinkSocket, into: Uint8Array, peeks
 }
 
 /** Answers the requests in a datagram at once. */
-export function writeNetlink(network: Network, socket: NetlinkSocket, bytes: Buffer, pid: number): number {
+export function writeNetlink(network: Network, socket: NetlinkSocket, bytes: Buffer, pid: number, mayChange: boolean): number {
   socket.port ||= pid;
   for (let rest = bytes; rest.length >= headBytes && rest.readUInt32LE() >= headBytes;) {
     const request = rest.subarray(0, rest.readUInt32LE());
-    if (request.readUInt16LE(6) & messageFlags.request) socket.received.push(...answer(network, socket, request));
+    if (request.readUInt16LE(6) & messageFlags.request) socket.received.push(...answer(network, socket, request, mayChange));
     rest = rest.subarray(aligned(request.length));
   }
   announce(network.waits, socket, pollEvents.in);
   return bytes.length;
 }
 
-function answer({ host }: Network, { port }: NetlinkSocket, request: Buffer): Uint8Array[] {
+function answer({ host }: Network, { port }: NetlinkSocket, request: Buffer, mayChange: boolean): Uint8Array[] {
   const type = request.readUInt16LE(4);
   const flags = request.readUInt16LE(6);
   const isDump = (flags & messageFlags.dump) !== 0;
@@ -79,6 +79,7 @@ function answer({ host }: Network, { port }: NetlinkSocket, request: Buffer): Ui
   }
   // Every fourth type only reads. Libraries look for the default route so, and do well without it.
   const isQuestion = type % 4 === 2;
+  if (!isQuestion && !mayChange) return [result('Operation not permitted')];
   host.notSimulated(
     isQuestion ? 'a netlink request for anything but interfaces' : 'changing the network with netlink',
     isQuestion,
@@ -100,13 +101,13 @@ function describeLink({ index, name, flags, mtu, hardwareType, hardwareAddress }
   ];
 }
 
-/** Returns a `struct ifaddrmsg` with its attributes. It is permanent, and its scope is the host or the world. */
+/** Returns a `struct ifaddrmsg` with its attributes. It is permanent, and its scope is the host, the link or the world. */
 function describeAddress(
   { index, name }: PodInterface,
   { bytes, prefixLength, broadcast }: InterfaceAddress,
 ): number[] {
   const isIpv4 = bytes.length === 4;
-  const head = [isIpv4 ? 2 : 10, prefixLength, 0x80, index === 1 ? 254 : 0, ...int(index)];
+  const head = [isIpv4 ? 2 : 10, prefixLength, 0x80, index === 1 ? 254 : isIpv4 ? 0 : 253, ...int(index)];
   if (!isIpv4) return [...head, ...attribute(addressFields.address, bytes)];
   return [
     ...head,

@@ -105,6 +105,8 @@ export interface FileState {
   /** The watches of inotify, by the numbers of their inodes, and how many renames they have reported. */
   readonly watches: Map<number, Set<FileWatch>>;
   renameCount: number;
+  /** Those in volumes, with what they cover as it was last seen. */
+  readonly volumeWatches: Map<FileWatch, { readonly inode: KnownInode; seen: Map<string, Inode> }>;
   /** The threads that have asked the node what is in the way of a lock, each with the answer once it has come. */
   readonly obstacles: Map<number, FileLock | undefined>;
   /** The numbers of the errors with which the disk has failed its calls. */
@@ -123,6 +125,7 @@ export function initialFiles(waits: WaitState): FileState {
     blocked: new Map(),
     watches: new Map(),
     renameCount: 0,
+    volumeWatches: new Map(),
     hasOtherLocks: false,
     wanted: new Map(),
     obstacles: new Map(),

@@ -27,8 +27,9 @@ import { type FileSystem, missing } from './file-system.ts';
 import { fileEvents, reportEvent, reportName, reportSelf } from './file-watches.ts';
 import { collectNames, findLinkedPaths, namingOf, pathsOf, setPaths, storeLinkage } from './hard-links.ts';
 import { copyFromImage, type MountedImage } from './image-files.ts';
-import { formatAttributes, type Inode, inodeAt, setgidBit } from './inodes.ts';
+import { formatAttributes, type Inode, inodeAt, namesAt, setgidBit } from './inodes.ts';
 import { isKernelFile, joinPath, mountAt, parentOf } from './mounts.ts';
+import { noteWatchedFiles } from './volume-watches.ts';
 
 /** The largest file of ext4. */
 const fileBytesMax = 2 ** 44;
@@ -57,6 +58,7 @@ export class FileTree {
   finish(syncing: readonly number[]): void {
     const { host, changes } = this;
     if (changes.length > 0) host.sendChanges(changes, syncing);
+    if (changes.length > 0) noteWatchedFiles(this.state, this.system.store);
     for (const what of this.#system?.assumed.splice(0) ?? []) host.notSimulated(what);
     if (this.#system?.hasReadVolumes) host.refreshVolumes();
   }
@@ -225,6 +227,7 @@ export class FileTree {
     const isOldDirectory = old?.status.type === 'directory';
     if (old !== undefined && how === 'replace' && isOldDirectory !== isDirectory)
       fail(isOldDirectory ? 'Is a directory' : 'Not a directory');
+    const moved = [...this.#pathsFrom(path), ...(how === 'exchange' ? this.#pathsFrom(to) : [])];
     check(how === 'exchange' ? this.system.exchange(path, to) : this.system.rename(path, to));
     if (old !== undefined && how === 'replace') this.flush(inode, path);
     const change = { do: how === 'exchange' ? 'exchange' : 'rename', path, to } as const;
@@ -232,7 +235,6 @@ export class FileTree {
     this.#reportMove(inode, path, to, () => how !== 'exchange' && this.#dropName(to));
     if (old !== undefined && how === 'exchange') this.#reportMove(old, to, path);
     const { inodes } = this.state;
-    const moved = isDirectory || isOldDirectory ? [...inodes.keys()] : [path, to].filter((one) => inodes.has(one));
     const moves = movesOf(moved, change);
     const places = new Map(moves);
     for (const one of new Set(moves.map(([before]) => inodes.get(before) as KnownInode)))
@@ -242,6 +244,14 @@ export class FileTree {
       );
     moveEntries(inodes, moves);
     this.#linkedPaths = undefined;
+  }
+
+  /** Returns a path with all that are below it, as far as their inodes are known. */
+  #pathsFrom(path: string): string[] {
+    const { store } = this.system;
+    const names = inodeAt(store, path)?.type === 'directory' ? namesAt(store, store.keys(path), path) : [];
+    const below = names.flatMap((name) => this.#pathsFrom(joinPath(path, name)));
+    return this.state.inodes.has(path) ? [path, ...below] : below;
   }
 
   #reportMove(inode: KnownInode, from: string, to: string, replace?: () => void): void {

@@ -52,6 +52,7 @@ export function removeWatch(state: FileState, watch: FileWatch): void {
   const others = state.watches.get(watch.inode);
   others?.delete(watch);
   if (others?.size === 0) state.watches.delete(watch.inode);
+  state.volumeWatches.delete(watch);
   watch.inotify.watches.delete(watch.number);
   enqueue(state, watch.inotify, { watch: watch.number, mask: fileEvents.ignored, cookie: 0, name: '' });
 }

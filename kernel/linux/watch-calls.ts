@@ -5,6 +5,7 @@ import type { Inotify } from '../files/file-state.ts';
 import { checkAccess } from '../files/file-status.ts';
 import { addWatch, allFileEvents, findWatch, makeInotify, removeWatch } from '../files/file-watches.ts';
 import { openFlags } from '../files/open-flags.ts';
+import { watchInVolume } from '../files/volume-watches.ts';
 import { workingDirectory } from '../kernel.ts';
 import type { CallTable, LinuxKernel } from './linux-kernel.ts';
 import { checkFlags, inodeAt, pathFlags } from './path-arguments.ts';
@@ -31,8 +32,11 @@ export const watchCalls: CallTable = {
     checkAccess(k.tree, inode, 4);
     const known = findWatch(k.state.files, inotify, inode);
     if (known !== undefined && has('mustBeNew')) fail('File exists');
-    if (k.tree.mountOf(inode.path).volume) k.host.notSimulated('inotify for what other containers write to a volume');
     const watch = known ?? addWatch(k.state.files, inotify, inode);
+    if (k.tree.mountOf(inode.path).volume !== undefined) {
+      k.host.notSimulated('the exact events of inotify for what other containers write', true);
+      watchInVolume(k.state.files, k.tree.system.store, watch, inode);
+    }
     watch.mask = (has('adds') ? watch.mask : 0) | (mask & allFileEvents);
     watch.isOnce = has('once') || (has('adds') && watch.isOnce);
     return watch.number;

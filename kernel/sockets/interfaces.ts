@@ -43,7 +43,10 @@ export function interfacesOf(podIp: string): PodInterface[] {
       mtu: 1500,
       hardwareType: 1,
       hardwareAddress,
-      addresses: [{ bytes, prefixLength: 24, broadcast: bytes.with(3, 255) }, { bytes: linkLocal, prefixLength: 64 }],
+      addresses: [
+        { bytes, prefixLength: 24, broadcast: bytes.with(3, 255) },
+        { bytes: linkLocal, prefixLength: 64 },
+      ],
     },
   ];
 }

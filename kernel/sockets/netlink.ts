@@ -25,11 +25,18 @@ export function readNetlink({ received }: NetlinkSocket, into: Uint8Array, peeks
 }
 
 /** Answers the requests in a datagram at once. */
-export function writeNetlink(network: Network, socket: NetlinkSocket, bytes: Buffer, pid: number, mayChange: boolean): number {
+export function writeNetlink(
+  network: Network,
+  socket: NetlinkSocket,
+  bytes: Buffer,
+  pid: number,
+  mayChange: boolean,
+): number {
   socket.port ||= pid;
   for (let rest = bytes; rest.length >= headBytes && rest.readUInt32LE() >= headBytes;) {
     const request = rest.subarray(0, rest.readUInt32LE());
-    if (request.readUInt16LE(6) & messageFlags.request) socket.received.push(...answer(network, socket, request, mayChange));
+    if (request.readUInt16LE(6) & messageFlags.request)
+      socket.received.push(...answer(network, socket, request, mayChange));
     rest = rest.subarray(aligned(request.length));
   }
   announce(network.waits, socket, pollEvents.in);

@@ -71,8 +71,9 @@ export function fileCallOf(change: FileChange): string | undefined {
 }
 
 /** Returns the paths that a rename moves, each with its new one. */
-export function movedPaths(paths: Iterable<string>, from: string, to: string): [string, string][] {
-  const moved = [...paths].filter((path) => path === from || path.startsWith(`${from}/`));
+function movedPaths(paths: readonly string[], from: string, to: string): [string, string][] {
+  const below = `${from}/`;
+  const moved = paths.filter((path) => path === from || path.startsWith(below));
   return moved.map((path) => [path, to + path.slice(from.length)]);
 }
 

@@ -5,6 +5,7 @@ import type { Socket } from '../../actors/programs/program.ts';
 import { expire } from '../../kernel/calls/waits.ts';
 import { handleLockReply } from '../../kernel/files/file-locks.ts';
 import { reportKubeletUpdate } from '../../kernel/files/file-watches.ts';
+import { reportOthersChanges } from '../../kernel/files/volume-watches.ts';
 import { endSync } from '../../kernel/kernel-state.ts';
 import {
   handleClosed,
@@ -24,7 +25,7 @@ import { responseOf } from './network/dns-queries.ts';
 import type { Frame } from './network/frames.ts';
 import { apiClientOf, lookupFrame } from './network/network.ts';
 import type { KernelNote, KernelProcess, UnchangedState } from './process-state.ts';
-import { handleTimer, type Runtime, step } from './steps.ts';
+import { handleTimer, pollVolumes, type Runtime, step } from './steps.ts';
 
 const sigterm = 15;
 
@@ -69,6 +70,7 @@ export function kernelProgram<State extends UnchangedState>(
     },
     onTimer(process, note) {
       if (isApiNote(note)) return api.onTimer?.(process, note);
+      if (note?.isPoll) return pollVolumes(process);
       if (note?.thread === undefined) return handleTimer(runtime, process);
       expire(process.state.waits, note.thread);
       step(runtime, process);
@@ -97,9 +99,12 @@ export function kernelProgram<State extends UnchangedState>(
       stepFor(process, socket, 'end');
     },
     onSynced(process, note) {
+      const { files, waits } = process.state;
+      const isWatching = files.volumeWatches.size > 0;
+      if (isWatching) reportOthersChanges(files, process.fileSystem(true).store);
       // Other volumes are fetched without a note.
-      if (note?.synced === undefined) return;
-      endSync(process.state, note.synced, note.hasFailed === true);
+      if (note?.synced !== undefined) endSync(process.state, note.synced, note.hasFailed === true);
+      else if (!isWatching || waits.woken.length + waits.signals.length === 0) return;
       step(runtime, process);
     },
     onFileChanged(process, path) {

@@ -20,6 +20,8 @@ export interface UnchangedState extends KernelState {
   readonly heard: StreamEvent[];
   readonly api: ApiClientState;
   readonly startUp: StartUp;
+  /** Whether a timer is set after which it fetches the volumes in which it watches files. */
+  pollsVolumes?: boolean;
   isHung: boolean;
   hasSignal: boolean;
   hasEnded: boolean;
@@ -34,6 +36,7 @@ export type KernelNote =
       readonly hasFailed?: boolean;
       /** A thread whose wait is over. */
       readonly thread?: number;
+      readonly isPoll?: boolean;
       /** A probe or a hook that has taken too long. */
       readonly command?: number;
     }

@@ -1,5 +1,6 @@
 /** The steps of a process. In each it runs until all of it waits, and no virtual time passes. */
 
+import { watchPauseMs } from '../../kernel/files/volume-watches.ts';
 import type { DnsQuery } from '../../kernel/sockets/dns.ts';
 import type { DnsResponse } from '../../protocol/messages/dns-records.ts';
 import type { Frame } from './network/frames.ts';
@@ -34,7 +35,18 @@ export function step<State extends UnchangedState>(
   runtime.run(process, state.inbox.splice(0));
   for (const change of takeWaitChanges(state.startUp))
     process.actor.report({ type: 'server.awaited', ...change, pod: process.input.pod });
-  if (!state.hasEnded) setTimer(process, runtime.sleepMsMin);
+  if (state.hasEnded) return;
+  setTimer(process, runtime.sleepMsMin);
+  if (!state.pollsVolumes && state.files.volumeWatches.size > 0) pollVolumes(process);
+}
+
+/** Fetches the volumes, and sets a timer to do that again, for as long as the program watches files in them. */
+export function pollVolumes(process: KernelProcess): void {
+  const { state } = process;
+  state.pollsVolumes = state.files.volumeWatches.size > 0;
+  if (!state.pollsVolumes) return;
+  if (process.mayFetchVolumes()) process.fetchVolumes(undefined);
+  process.setTimer(watchPauseMs, { isPoll: true });
 }
 
 /** Handles the timer. It is only ever moved to an earlier time, so the program's may not be due yet. */

@@ -92,6 +92,18 @@ print(s.connect_ex('s'))`);
     expect(pods.omissions).toEqual(['a Unix socket between containers is not simulated in the container main']);
   });
 
+  test('a watcher follows what another container writes', () => {
+    using pods = new LinuxPods();
+    const writer = beside('for line in a b c; do echo $line >>log; sleep 5; done');
+    const follower = beside('until [ -e log ]; do sleep 1; done; timeout 20 tail -f log');
+    expect(pods.run('', {}, { containers: [{ ...follower, name: 'main' }, writer], volumes }).log).toEqual([
+      'a',
+      'b',
+      'c',
+    ]);
+    expect(pods.omissions).toEqual([]);
+  });
+
   test('a watcher hears that the kubelet has updated a ConfigMap', () => {
     using pods = new LinuxPods();
     pods.create('ConfigMap', 'settings', { data: { color: 'red' } });

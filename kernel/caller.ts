@@ -9,5 +9,4 @@ export interface Caller extends FileCaller {
   readonly session?: number;
   readonly group?: number;
   readonly descriptors: DescriptorTable;
-  directory: string;
 }

@@ -59,7 +59,7 @@ export class Kernel {
 
   /** The names and inodes of the file system. Most steps need neither these nor `disk`. */
   get tree(): FileTree {
-    this.#tree ??= new FileTree(this.host, this.state.files, () => this.process);
+    this.#tree ??= new FileTree(this.host, this.state.files, this);
     return this.#tree;
   }
 
@@ -91,6 +91,10 @@ export class Kernel {
     const wait = resume(this.host, waits, thread)?.wait;
     if (wait?.for === 'readiness' && wait.held) this.release(wait.held as OpenFile);
     if (files.wanted.delete(thread)) files.hasOtherLocks = true;
+  }
+
+  processes(): Iterable<Caller> {
+    return [this.process];
   }
 
   /** Returns whether a signal keeps the present call from waiting. */

@@ -83,9 +83,16 @@ export interface FileMapping {
 
 /** What the file system knows of the process that calls it. */
 export interface FileCaller {
+  directory: string;
   umask: number;
   /** Undefined while it is the container's user. */
   user: ProcessUser | undefined;
+}
+
+/** The process that makes the present call, and all of the container. */
+export interface FileCallers {
+  readonly process: FileCaller;
+  processes(): Iterable<FileCaller>;
 }
 
 export interface FileState {

@@ -22,7 +22,7 @@ import {
 import { check, fail } from '../calls/errors.ts';
 import { withAuthority } from './authority.ts';
 import type { FileHost } from './file-host.ts';
-import type { FileCaller, FileState, KnownInode } from './file-state.ts';
+import type { FileCallers, FileState, KnownInode } from './file-state.ts';
 import { type FileSystem, missing } from './file-system.ts';
 import { fileEvents, reportEvent, reportName, reportSelf } from './file-watches.ts';
 import { collectNames, findLinkedPaths, namingOf, pathsOf, setPaths, storeLinkage } from './hard-links.ts';
@@ -41,16 +41,16 @@ export class FileTree {
   readonly changes: FileChange[] = [];
   #system: FileSystem | undefined;
   #linkedPaths: Map<string, string[]> | undefined;
-  readonly #callerOf: () => FileCaller;
+  readonly #callers: FileCallers;
 
-  constructor(host: FileHost, state: FileState, callerOf: () => FileCaller) {
-    this.#callerOf = callerOf;
+  constructor(host: FileHost, state: FileState, callers: FileCallers) {
+    this.#callers = callers;
     this.host = host;
     this.state = state;
   }
 
   get system(): FileSystem {
-    this.#system ??= Object.assign(this.host.fileSystem(), { userOf: () => this.#callerOf().user });
+    this.#system ??= Object.assign(this.host.fileSystem(), { userOf: () => this.#callers.process.user });
     return this.#system;
   }
 
@@ -129,7 +129,7 @@ export class FileTree {
     const { path, inode: old } = this.#findPlace(given, type !== 'file');
     if (old === undefined && type !== 'directory' && given.endsWith('/'))
       fail(type === 'file' ? 'Is a directory' : missing);
-    const masked = mode & 0o7777 & ~this.#callerOf().umask;
+    const masked = mode & 0o7777 & ~this.#callers.process.umask;
     if (type === 'file') check(system.write(path, '', masked));
     else if (type === 'socket' || type === 'pipe') check(system.makeNode(path, type, masked));
     else check(system.make(path, type === 'link' ? 0o777 : masked, target));
@@ -151,7 +151,7 @@ export class FileTree {
     const number = ++this.state.inodeCount;
     const status: Inode = {
       type: 'file',
-      mode: mode & 0o7777 & ~this.#callerOf().umask,
+      mode: mode & 0o7777 & ~this.#callers.process.umask,
       uid,
       gid: directory.mode & setgidBit ? directory.gid : gid,
       size: 0,
@@ -243,6 +243,8 @@ export class FileTree {
         pathsOf(one).map((name) => places.get(name) ?? name),
       );
     moveEntries(inodes, moves);
+    for (const caller of isDirectory || isOldDirectory ? this.#callers.processes() : [])
+      caller.directory = movesOf([caller.directory], change)[0]?.[1] ?? caller.directory;
     this.#linkedPaths = undefined;
   }
 

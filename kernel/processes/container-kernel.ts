@@ -2,6 +2,7 @@
 
 import { decodeBytes } from '../../protocol/byte-text.ts';
 import { pageBytes } from '../../protocol/files/pages.ts';
+import type { Caller } from '../caller.ts';
 import { fail } from '../calls/errors.ts';
 import type { KnownInode } from '../files/file-state.ts';
 import type { ProcessUser } from '../files/users.ts';
@@ -51,6 +52,10 @@ export class ContainerKernel extends ProcessKernel {
 
   override isInterrupted(): boolean {
     return nextSignalOf(this.current) !== undefined;
+  }
+
+  override processes(): Iterable<Caller> {
+    return this.table.processes.values();
   }
 
   override signalOwner(pid: number, signal: number): void {

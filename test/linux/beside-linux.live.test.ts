@@ -1,5 +1,5 @@
 /**
- * Goal: processes, threads, signals and memory do in a pod what they do on Linux.
+ * Goal: processes, threads, signals, memory and shared files do in a pod what they do on Linux.
  *
  * Method: the machine's Python runs each program of `programs/` twice, and must print the same.
  */
@@ -32,4 +32,8 @@ describe.skipIf(!hasImages)('as on Linux', { timeout: 120_000 }, () => {
   test.each(['memory', 'signals', 'children'])('generated calls for %s', (kind) => compare('generated.py', kind, '12'));
 
   test.each(cases)('%s', (name) => compare('cases.py', name));
+
+  test.each(['deadlock', 'interrupted_waits', 'credentials', 'input_signals', 'files_without_names'])('%s', (name) =>
+    compare('files.py', name),
+  );
 });

@@ -16,6 +16,7 @@ export interface RelayBase {
   /** What the program has still to get, and how the connection ends after that. */
   readonly output: Uint8Array[];
   ending: LinkError | 'end' | undefined;
+  isOver?: boolean;
 }
 
 export interface ApiRelay extends RelayBase {
@@ -26,8 +27,8 @@ export interface ApiRelay extends RelayBase {
   readonly reader: HttpReader;
   /** The options of the socket, which apply to each request. */
   readonly options: Map<string, number>;
-  /** The request in progress. After an upgrade, bytes pass as they are. */
-  exchange: { readonly isLast: boolean; body: 'chunks' | 'none' | 'bytes' } | undefined;
+  /** The request in progress. The body of the last one is the rest of the connection, and after an upgrade bytes pass both ways. */
+  exchange: { readonly isLast: boolean; body: 'chunks' | 'rest' | 'none' | 'bytes' } | undefined;
 }
 
 export function makeApiRelay(process: KernelProcess, link: SocketLink, id: number): ApiRelay {
@@ -81,7 +82,7 @@ function passRequest(process: KernelProcess, relay: ApiRelay): void {
     return;
   }
   const { method, path, headers, isLast, body } = request;
-  relay.exchange = { isLast, body: method === 'HEAD' ? 'none' : 'chunks' };
+  relay.exchange = { isLast, body: method === 'HEAD' ? 'none' : isLast ? 'rest' : 'chunks' };
   const head = formatHead(`${method} ${path} ${link.peerIp} ${link.peerPort}`, headers);
   carryOut(process, { kind: 'request', id, head, body: joinBytes(body) });
   for (const [name, value] of relay.options) setApiOption(process, relay, name, value);
@@ -107,10 +108,17 @@ export function takeApiFrame(process: KernelProcess, relay: ApiRelay, { kind, he
     if (status === 101) exchange.body = 'bytes';
     else if (status === 204 || status === 304) exchange.body = 'none';
     const encoding = exchange.body === 'chunks' && { 'Transfer-Encoding': 'chunked' };
-    respond(relay, writeHead(statusLine(status), { ...others, ...encoding }));
+    respond(
+      relay,
+      writeHead(statusLine(status), {
+        ...others,
+        ...encoding,
+        ...(exchange.isLast && status !== 101 && { Connection: 'close' }),
+      }),
+    );
   } else if (kind === 'data') {
     const text = typeof body === 'string' ? body : decodeBytes(body);
-    respond(relay, exchange.body === 'bytes' ? text : chunkOf(text));
+    respond(relay, exchange.body === 'chunks' ? chunkOf(text) : text);
   } else {
     relay.exchange = undefined;
     if (head === undefined && exchange.body === 'chunks') respond(relay, lastChunk);

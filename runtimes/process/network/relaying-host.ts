@@ -91,8 +91,9 @@ export class RelayingHost extends ContainerHost {
     if (relays.get(link.id)?.kind === 'api' && process.serverOf(link)?.startsWith(`${apiserverOf(process)}.`) === false)
       relays.delete(link.id);
     const relay = relays.get(link.id);
+    const isHeard = relay?.ending === undefined && !process.state.network.connections.get(link.id)?.hasPeerEnded;
     if (relay === undefined) super.write(link, text, bytes);
-    else if (relay.ending === undefined && this.maySend(bytes)) {
+    else if (isHeard && this.maySend(bytes)) {
       if (relay.kind === 'api') writeToApi(process, relay, encodeBytes(text));
       else this.#takeQueries(relay, encodeBytes(text));
       if (relay.output.length > 0 || relay.ending !== undefined) askForStep(process);
@@ -151,7 +152,8 @@ export function relayDnsAnswer({ relays }: RelayingState, query: DnsQuery, respo
 /** Begins a step: hands the sockets what their servers have answered. */
 export function deliverRelayed(process: RelayingProcess, frames: readonly Frame[]): void {
   for (const relay of process.state.relays.values()) {
-    const { link, output } = relay;
+    const { link, output, isOver } = relay;
+    if (isOver) continue;
     if (relay.kind === 'api') {
       for (const frame of frames)
         if (frame.id === relay.id && frame.kind !== 'signal') takeApiFrame(process, relay, frame);
@@ -162,7 +164,7 @@ export function deliverRelayed(process: RelayingProcess, frames: readonly Frame[
     if (output.length > 0) handleData(networkOf(process), link, decodeBytes(joinBytes(output.splice(0))));
     if (relay.ending === undefined) continue;
     handleClosed(networkOf(process), link, relay.ending === 'end' ? undefined : relay.ending);
-    process.state.relays.delete(link.id);
+    relay.isOver = true;
     process.close(link);
   }
 }

@@ -53,6 +53,9 @@ spec:
               valueFrom: { resourceFieldRef: { resource: requests.cpu } }
             - name: NATS_URL
               value: nats://nats-0.nats:4222,nats://nats-1.nats:4222,nats://nats-2.nats:4222
+            # For the layers of real images.
+            - name: XDG_CACHE_HOME
+              value: /tmp/cache
           envFrom:
             - secretRef: { name: troupe-nats }
           ports:

@@ -86,6 +86,7 @@ export const subjects: Readonly<Record<string, readonly string[]>> = {
   'test/lab.story.test.ts': ['lab/runs', 'cli/lab'],
   'test/linux/beside-linux.live.test.ts': ['kernel', 'runtimes/linux'],
   'test/linux/containers.live.test.ts': ['kernel', 'runtimes/linux'],
+  'test/linux/files-and-sockets.live.test.ts': ['kernel', 'runtimes/linux'],
   'test/linux/images/commands.live.test.ts': [
     'runtimes/linux',
     'runtimes/modules',

@@ -14,7 +14,7 @@ import * as commands from './process/commands.ts';
 import { findMovedMounts } from './process/linux-host.ts';
 import { type LinuxProcess, type LinuxState, mainCommand } from './process/state.ts';
 import { LinuxStep } from './process/step.ts';
-import { onOneCore } from './tracing/cores.ts';
+import { stayOnCore } from './tracing/cores.ts';
 import { silenceStops } from './tracing/first-process.ts';
 import { RealProcessor } from './tracing/real-processor.ts';
 
@@ -33,7 +33,10 @@ export function linuxProgram(name: string, open: () => LinuxImage): BuiltInProgr
       commands.addCommand(process, mainArgv(process), stdin, tty);
       step(runtime, process);
     },
-    run: (process, frames) => onOneCore(() => new LinuxStep(process, open()).run(frames)),
+    run(process, frames) {
+      stayOnCore();
+      new LinuxStep(process, open()).run(frames);
+    },
   };
   const common = kernelProgram(name, runtime);
   /** Returns a handler that every container calls, for those in which this program runs. */

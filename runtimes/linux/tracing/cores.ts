@@ -1,29 +1,38 @@
 /**
- * Keeps Troupe and its traced processes on one core during a step. They take turns, and waking another core for each
- * turn would take half as long again. Between steps Troupe is free, so the real kernel still spreads several runs.
+ * Keeps Troupe and its traced processes on one core. They take turns, and waking another core for each turn would take
+ * half as long again. Now and then Troupe is free for one step, so the real kernel still spreads several runs.
  */
 
 import { currentCore, FixedMemory, numberOf, ownCall } from './own-calls.ts';
 import type { Tracee } from './tracee.ts';
 
 const maskBytes = 128;
+const stayMs = 50;
 const allowed = new FixedMemory(maskBytes);
 const single = new FixedMemory(maskBytes);
-const [getAffinity, setAffinity] = ['sched_getaffinity', 'sched_setaffinity'].map(numberOf) as [number, number];
+const setAffinity = numberOf('sched_setaffinity');
 let core = -1;
+/** Undefined while Troupe is free. */
+let leavesAtMs: number | undefined;
 
-/** Does some work without leaving the present core. */
-export function onOneCore<Result>(work: () => Result): Result {
+/** Is called before each step. What Troupe starts inherits its cores, so it is also free once a container or the run ends, or waits. */
+export function stayOnCore(): void {
+  if (leavesAtMs !== undefined) {
+    if (performance.now() > leavesAtMs) leaveCore();
+    return;
+  }
   core = currentCore();
   single.ints.fill(0);
   single.ints[core >> 5] = 1 << core;
-  ownCall(getAffinity, 0, maskBytes, allowed.address);
+  ownCall(numberOf('sched_getaffinity'), 0, maskBytes, allowed.address);
   ownCall(setAffinity, 0, maskBytes, single.address);
-  try {
-    return work();
-  } finally {
-    ownCall(setAffinity, 0, maskBytes, allowed.address);
-  }
+  leavesAtMs = performance.now() + stayMs;
+  queueMicrotask(leaveCore);
+}
+
+export function leaveCore(): void {
+  if (leavesAtMs !== undefined) ownCall(setAffinity, 0, maskBytes, allowed.address);
+  leavesAtMs = undefined;
 }
 
 /** Brings a process to that core. */

@@ -1,5 +1,6 @@
 /** The real processes of one container, as the kernel's `Processor`. */
 
+import { leaveCore } from './cores.ts';
 import { type SavedObject, SavesItself } from '../../../engine/saves-itself.ts';
 import { x86Abi } from '../../../kernel/linux/x86-64-abi.ts';
 import { type AddressRange, protections } from '../../../kernel/memory/address-space.ts';
@@ -225,6 +226,7 @@ export class RealProcessor extends SavesItself implements Processor {
     this.#memories.clear();
     this.#threads.clear();
     this.#shared.release();
+    leaveCore();
   }
 
   save(): SavedObject {

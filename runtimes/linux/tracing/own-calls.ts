@@ -5,11 +5,12 @@ import type * as Koffi from 'koffi';
 import { x86Numbers } from '../../../kernel/linux/x86-64-abi.ts';
 
 const koffi: typeof Koffi = createRequire(import.meta.url)('koffi');
-const libc = koffi.load(null);
-const syscall = libc.func('long syscall(long, long, long, long, long, long, long)');
-const posixSpawn = libc.func('int posix_spawn(_Out_ int *, str, void *, void *, void *, void *)');
-const memfdCreate = libc.func('int memfd_create(str, unsigned int)');
-const memset = libc.func('long memset(void *, int, long)');
+/** Other systems lack these functions. This module loads there too, so that `findTracingProblem` can refuse. */
+const declare = (prototype: string) => (process.platform === 'linux' ? koffi.load(null).func(prototype) : () => 0);
+const syscall = declare('long syscall(long, long, long, long, long, long, long)');
+const posixSpawn = declare('int posix_spawn(_Out_ int *, str, void *, void *, void *, void *)');
+const memfdCreate = declare('int memfd_create(str, unsigned int)');
+const memset = declare('long memset(void *, int, long)');
 
 export function numberOf(name: string): number {
   return x86Numbers.get(name) as number;
@@ -24,7 +25,7 @@ export function lastError(): number {
   return koffi.errno();
 }
 
-export const currentCore: () => number = libc.func('int sched_getcpu()');
+export const currentCore: () => number = declare('int sched_getcpu()');
 
 /** Memory that stays where it is, so that the real kernel can be given its address. */
 export class FixedMemory {

@@ -2,6 +2,7 @@
 
 import { errnoOf, fail } from '../calls/errors.ts';
 import { type OptionName, optionOf, setOption } from '../sockets/options.ts';
+import { stateNumberOf } from '../sockets/socket-tables.ts';
 import { type AnySocket, isListening, type TcpSocket, takeError } from '../sockets/sockets.ts';
 import { type CallTable, type LinuxKernel, writeNumber } from './linux-kernel.ts';
 import { familyOf } from './socket-addresses.ts';
@@ -153,11 +154,9 @@ function answerOf(k: LinuxKernel, socket: AnySocket, level: number, number: numb
 
 /** Returns a `struct tcp_info` with the state, the size of a segment, and the queue of a listener. */
 function describeConnection({ host }: LinuxKernel, socket: TcpSocket): Uint8Array {
-  const { stage, hasPeerEnded, isWriteShut, queue, backlog } = socket;
-  const connected = hasPeerEnded ? 8 : isWriteShut ? 5 : 1;
-  const state = { connected, connecting: 2, closed: 7, listening: 10 }[stage];
+  const { stage, queue, backlog } = socket;
   if (stage === 'connected') host.notSimulated('the times and counters of TCP_INFO', true);
-  return Buffer.concat([ints(state, 0, 0, 0, 1448, 1448, queue.length, backlog)], 232);
+  return Buffer.concat([ints(stateNumberOf(socket), 0, 0, 0, 1448, 1448, queue.length, backlog)], 232);
 }
 
 function hasLevel(socket: AnySocket, level: number): boolean {

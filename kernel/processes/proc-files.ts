@@ -6,6 +6,7 @@ import { type FileStore, formatAttributes, type Inode, removed } from '../files/
 import { mappedBytes } from '../memory/address-space.ts';
 import type { OpenFile } from '../open-files.ts';
 import { bitOf } from '../signal-queues.ts';
+import { socketTables } from '../sockets/socket-tables.ts';
 import { ticksOf } from './calls/time-calls.ts';
 import { maskOfCapabilities } from './credentials.ts';
 import type { ProcessKernel } from './process-kernel.ts';
@@ -33,7 +34,7 @@ const deviceLinks: Readonly<Record<string, string>> = {
   '/dev/stdout': '/proc/self/fd/1',
   '/dev/stderr': '/proc/self/fd/2',
 };
-const ownPath = /^\/(proc\/(\d+|self|thread-self)|dev\/(fd|std(in|out|err)))(\/|$)/;
+const ownPath = /^\/(proc\/(\d+|self|thread-self|net)|dev\/(fd|std(in|out|err)))(\/|$)/;
 /** These are the same for all processes of a container, which has them itself. */
 const commonFiles = ['cgroup', 'gid_map', 'mountinfo', 'mounts', 'oom_score_adj', 'uid_map'];
 const limitNames = `cpu time, file size, data size, stack size, core file size, resident set, processes, open files,
@@ -73,7 +74,7 @@ export function withProcessFiles(store: FileStore, k: ProcessKernel): FileStore 
       if (directory === undefined) return store.keys();
       const entry = ownPath.test(directory) ? find(directory) : undefined;
       if (entry?.type === 'directory') return entry.names().map((name) => attributesKey(`${directory}/${name}`));
-      const ids = directory === '/proc' ? [...k.table.processes.keys(), 'thread-self'] : [];
+      const ids = directory === '/proc' ? [...k.table.processes.keys(), 'thread-self', 'net'] : [];
       const added = directory === '/dev' ? Object.keys(deviceLinks) : ids.map((id) => `/proc/${id}`);
       return [...store.keys(directory), ...added.map(attributesKey)];
     },
@@ -96,6 +97,7 @@ function entryAt(k: ProcessKernel, store: FileStore, path: string): Entry | unde
   const { processes, threads } = k.table;
   const [, top, id = '', ...names] = path.split('/');
   if (top === 'dev') return path in deviceLinks ? { type: 'link', target: deviceLinks[path] as string } : undefined;
+  if (id === 'net') return { type: 'link', target: 'self/net' };
   if (id.endsWith('self'))
     return { type: 'link', target: `${k.process.pid}${id === 'self' ? '' : `/task/${k.thread}`}` };
   const process = processes.get(Number(id)) ?? threads.get(Number(id))?.process;
@@ -112,14 +114,22 @@ function entryOf(subject: Subject, store: FileStore, [name, below, ...rest]: rea
   const { open } = process.descriptors;
   const links: Readonly<Record<string, string>> = { cwd: process.directory, exe: process.executable, root: '/' };
   if (name === undefined)
-    return { type: 'directory', names: () => [...Object.keys({ ...texts, ...links }), ...commonFiles, 'fd', 'task'] };
+    return {
+      type: 'directory',
+      names: () => [...Object.keys({ ...texts, ...links }), ...commonFiles, 'fd', 'net', 'task'],
+    };
   if (name === 'fd' && below !== undefined && rest.length === 0) {
     const file = open.get(Number(below))?.file;
     if (file !== undefined) return { type: 'link', target: targetOf(file) };
     const unnamed = open.values().find((one) => targetOf(one.file) === below);
     return unnamed && { type: 'device', file: unnamed.file };
   }
+  if (name === 'net' && below !== undefined && rest.length === 0 && Object.hasOwn(socketTables, below)) {
+    subject.k.host.notSimulated("the owners and timers of sockets in /proc/net, and other containers' sockets", true);
+    return { type: 'file', text: socketTables[below]?.(subject.k.state.network) ?? '' };
+  }
   if (below !== undefined) return undefined;
+  if (name === 'net') return { type: 'directory', names: () => Object.keys(socketTables) };
   if (name === 'fd') return { type: 'directory', names: () => [...open.keys()].map(String) };
   if (name === 'task') return { type: 'directory', names: () => process.threads.map(({ id }) => `${id}`) };
   if (Object.hasOwn(links, name)) return { type: 'link', target: links[name] as string };

@@ -8,7 +8,7 @@ import type { LinkError, SocketLink } from './network-host.ts';
 import { passOptions } from './options.ts';
 import { holdPort, isAny, isOwnIp, loopbackIpv6, receiversFrom, sourceIpFor } from './ports.ts';
 import type { Network, TcpSocket } from './sockets.ts';
-import { finishConnection, makeTcpSocket, resetLink } from './tcp.ts';
+import { endHandshake, finishConnection, makeTcpSocket, offerConnection, resetLink } from './tcp.ts';
 import { receiveDatagram, refuseDatagram } from './udp.ts';
 import { forgetLink, noteDatagram } from './udp-peers.ts';
 
@@ -25,24 +25,27 @@ export function handleOpened(network: Network, link: SocketLink): void {
   if (link.protocol === 'udp') return;
   const socket = network.state.connections.get(link.id);
   if (socket === undefined) {
-    const { listeners, ipv6Clients } = network.state;
-    const isIpv6 = isOwnIp(network, link.peerIp) && ipv6Clients.delete(link.peerPort);
-    const peerIp = isIpv6 ? loopbackIpv6 : link.peerIp;
+    const { listeners, ownClients } = network.state;
+    const client = isOwnIp(network, link.peerIp) ? ownClients.get(link.peerPort) : undefined;
+    // The host carries a connection to `::1` as one of IPv4.
+    const peerIp = client?.remote?.ip === loopbackIpv6 ? loopbackIpv6 : link.peerIp;
     // With SO_REUSEPORT, a hash of the client picks one.
     const all = receiversFrom(network, listeners.get(link.port) ?? [], peerIp);
     const listener = all[link.peerPort % all.length];
     if (listener === undefined) resetLink(network, link);
-    else enqueue(network, listener, link, peerIp);
+    else if (client === undefined) offerConnection(network, listener, acceptLink(network, listener, link, peerIp));
+    else client.otherEnd = { listener, socket: acceptLink(network, listener, link, peerIp) };
     return;
   }
   socket.stage = 'connected';
   socket.wasConnected = true;
   passOptions(network, socket);
+  endHandshake(network, socket);
   announce(network.waits, socket, anyEvent);
 }
 
-function enqueue(network: Network, listener: TcpSocket, link: SocketLink, peerIp: string): void {
-  const { host, state, waits } = network;
+function acceptLink(network: Network, listener: TcpSocket, link: SocketLink, peerIp: string): TcpSocket {
+  const { state } = network;
   const socket = makeTcpSocket(state, listener.family);
   const { ip = '' } = listener.local ?? {};
   Object.assign(socket.options, listener.options);
@@ -54,9 +57,7 @@ function enqueue(network: Network, listener: TcpSocket, link: SocketLink, peerIp
   holdPort(network, socket, { ip: isAny(ip) ? sourceIpFor(network, peerIp) : ip, port: link.port });
   state.connections.set(link.id, socket);
   passOptions(network, socket);
-  // Linux queues one connection more than the backlog. The host has the same limit for every port.
-  if (listener.queue.push(socket) > listener.backlog + 1) host.notSimulated('a full backlog of less than 4,096');
-  announce(waits, listener, pollEvents.in);
+  return socket;
 }
 
 /** Handles what a DNS server has answered to a datagram. Without a response, nothing listens there. */

@@ -79,6 +79,8 @@ export interface TcpSocket extends InternetSocket {
   hasPeerEnded: boolean;
   /** Whether a write has found the send buffer full, and the host has not reported room since. */
   isFull: boolean;
+  /** While it connects to its own container: the other end, which its listener gets only when this one is ready too. */
+  otherEnd?: { readonly listener: TcpSocket; readonly socket: TcpSocket } | undefined;
   /** The connections that wait for `accept`, and how many of them the program has allowed. */
   readonly queue: TcpSocket[];
   backlog: number;
@@ -179,8 +181,8 @@ export interface NetworkState {
   readonly listeners: Map<number, TcpSocket[]>;
   /** The address at which the host has each port open. */
   readonly openPorts: { readonly tcp: Map<number, string>; readonly udp: Map<number, string> };
-  /** The local ports of the connections to `::1`, which the host carries as those of IPv4. */
-  readonly ipv6Clients: Set<number>;
+  /** The sockets that are connecting to the pod itself, by their ports. */
+  readonly ownClients: Map<number, TcpSocket>;
   /** By the port and the peer's address. */
   readonly udpPeers: Map<string, UdpPeer>;
   readonly unixNames: Map<string, UnixSocket>;
@@ -202,7 +204,7 @@ export function initialNetwork(): NetworkState {
     ports: { tcp: new Map(), udp: new Map() },
     listeners: new Map(),
     openPorts: { tcp: new Map(), udp: new Map() },
-    ipv6Clients: new Set(),
+    ownClients: new Map(),
     undelivered: [],
     udpPeers: new Map(),
     unixNames: new Map(),

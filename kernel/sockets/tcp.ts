@@ -14,6 +14,7 @@ import {
   checkPort,
   isAny,
   isIpv6,
+  isOwnIp,
   releasePort,
   routeTo,
   sourceIpFor,
@@ -101,7 +102,7 @@ function beginConnection(network: Network, socket: TcpSocket, remote: SocketAddr
   if (bound !== undefined && !isAny(bound.ip) && bound.ip !== ip)
     host.notSimulated('the source address of a connection');
   const link = host.connect('tcp', isIpv6(ip) ? standInFor(network, remote.port) : remote, local?.port || undefined);
-  if (isIpv6(ip)) state.ipv6Clients.add(link.port);
+  if (isOwnIp(network, remote.ip)) state.ownClients.set(link.port, socket);
   state.connections.set(link.id, socket);
   socket.link = link;
   socket.local = { ip, port: link.port };
@@ -109,6 +110,32 @@ function beginConnection(network: Network, socket: TcpSocket, remote: SocketAddr
   socket.stage = 'connecting';
   socket.told = 'in progress';
   socket.error = undefined;
+}
+
+/** Handles that a socket no longer connects. */
+export function endHandshake(network: Network, socket: TcpSocket): void {
+  const { ownClients } = network.state;
+  const { otherEnd, link } = socket;
+  if (link !== undefined && ownClients.get(link.port) === socket) ownClients.delete(link.port);
+  socket.otherEnd = undefined;
+  if (otherEnd !== undefined) offerConnection(network, otherEnd.listener, otherEnd.socket);
+}
+
+/** Lets a listener accept a connection. */
+export function offerConnection(network: Network, listener: TcpSocket, socket: TcpSocket): void {
+  if (listener.stage !== 'listening') {
+    dropConnection(network, socket);
+    return;
+  }
+  // Linux queues one connection more than the backlog. The host has the same limit for every port.
+  if (listener.queue.push(socket) > listener.backlog + 1)
+    network.host.notSimulated('a full backlog of less than 4,096');
+  announce(network.waits, listener, pollEvents.in);
+}
+
+function dropConnection(network: Network, socket: TcpSocket): void {
+  if (socket.link !== undefined) network.host.setOption(socket.link, 'linger', 0);
+  closeTcp(network, socket);
 }
 
 /** Returns the number of bytes that it has read, or undefined if the reader has to wait. */
@@ -166,6 +193,7 @@ export function shutDownTcp(network: Network, socket: TcpSocket, endsReads: bool
 
 /** Notes that a connection is over. What it has received can still be read. */
 export function finishConnection(network: Network, socket: TcpSocket): void {
+  endHandshake(network, socket);
   socket.stage = 'closed';
   socket.isReadShut = true;
   socket.isWriteShut = true;
@@ -188,10 +216,7 @@ function disconnect(network: Network, socket: TcpSocket): void {
   const { host, state } = network;
   const { link, bound } = socket;
   const port = socket.local?.port ?? 0;
-  for (const waiting of socket.queue.splice(0)) {
-    if (waiting.link !== undefined) host.setOption(waiting.link, 'linger', 0);
-    closeTcp(network, waiting);
-  }
+  for (const waiting of socket.queue.splice(0)) dropConnection(network, waiting);
   if (socket.stage === 'listening') {
     const others = state.listeners.get(port)?.filter((one) => one !== socket) ?? [];
     if (others.length === 0) state.listeners.delete(port);
@@ -200,7 +225,7 @@ function disconnect(network: Network, socket: TcpSocket): void {
   }
   if (link !== undefined) {
     state.connections.delete(link.id);
-    if (!socket.wasConnected) state.ipv6Clients.delete(link.port);
+    endHandshake(network, socket);
     host.close(link);
   }
   if (!bound?.port) releasePort(network, socket);

@@ -129,8 +129,10 @@ print(socket.socket().connect_ex((own, 80)), socket.if_nameindex())
 servers.append(socket.create_server((own, 80)))
 for server in servers:
   client = socket.create_connection(server.getsockname()[:2])
-  print(server.accept()[1][0].replace(own, 'own'))`);
-    expect(pods.run(script).log).toEqual(["111 [(1, 'lo'), (2, 'eth0')]", '::1', '127.0.0.1', 'own']);
+  print(server.accept()[1][0].replace(own, 'own'))
+print(*[line.split()[1] for name in ['tcp', 'tcp6'] for line in open('/proc/net/' + name) if ' 0A ' in line])`);
+    const listening = '0100007F:0050 0200F40A:0050 00000000000000000000000001000000:0050';
+    expect(pods.run(script).log).toEqual(["111 [(1, 'lo'), (2, 'eth0')]", '::1', '127.0.0.1', 'own', listening]);
     expect(pods.omissions).toEqual([]);
   });
 

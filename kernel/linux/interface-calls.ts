@@ -4,9 +4,10 @@ import { fail } from '../calls/errors.ts';
 import { interfacesOf, type PodInterface } from '../sockets/interfaces.ts';
 import type { LinuxKernel } from './linux-kernel.ts';
 
-/** SIOCGIFNAME and SIOCGIFCONF */
+/** SIOCGIFNAME, SIOCGIFCONF and SIOCETHTOOL */
 const nameRequest = 0x8910;
 const listRequest = 0x8912;
+const driverRequest = 0x8946;
 /** A `struct ifreq` has a name, and then the answer. */
 const nameBytes = 16;
 const requestBytes = 40;
@@ -35,7 +36,11 @@ export function controlInterface(k: LinuxKernel, request: number, at: number): b
   if (request === listRequest) listInterfaces(k, all, at);
   else if (request === nameRequest)
     k.setBytes(at, nameOf(all.find(({ index }) => index === k.int(at + nameBytes)) ?? fail('No such device')));
-  else if (answer === undefined) return false;
+  else if (request === driverRequest) {
+    // Programs only ask it for their metrics.
+    k.host.notSimulated('the driver of a network interface', true);
+    fail('Operation not supported');
+  } else if (answer === undefined) return false;
   else {
     const [asked] = k.memory.read(at, nameBytes).toString('latin1').split('\0');
     k.setBytes(

@@ -10,7 +10,7 @@ import type { AnyAddress, AnySocket, InternetSocket, UnixSocket } from '../socke
 import { bindUnix } from '../sockets/unix.ts';
 import type { LinuxKernel } from './linux-kernel.ts';
 
-export const families = { none: 0, unix: 1, ipv4: 2, ipv6: 10, netlink: 16 } as const;
+export const families = { none: 0, unix: 1, ipv4: 2, ipv6: 10, netlink: 16, packet: 17 } as const;
 const addressBytes = { ipv4: 16, ipv6: 28, unix: 110 } as const;
 /** An address of IPv6 that begins so stands for one of IPv4. */
 const mappedPrefix = '00000000000000000000ffff';

@@ -128,8 +128,11 @@ function makeSocket({ host, state }: LinuxKernel, family: number, type: number, 
     if (protocol !== 0 || (type !== socketTypes.raw && type !== socketTypes.datagram)) fail('Protocol not supported');
     return makeNetlinkSocket(state.network, type === socketTypes.raw ? 'raw' : 'datagram');
   }
-  if (family !== families.ipv4 && family !== families.ipv6)
-    refuse(host, `a socket of the family ${family}`, 'Address family not supported by protocol');
+  if (family !== families.ipv4 && family !== families.ipv6) {
+    // Apart from that for packets, the other families are modules that a node may lack.
+    host.notSimulated(`a socket of the family ${family}`, family !== families.packet);
+    fail('Address family not supported by protocol');
+  }
   const version = family === families.ipv4 ? 'ipv4' : 'ipv6';
   if (type === socketTypes.stream && [0, protocols.tcp].includes(protocol))
     return makeTcpSocket(state.network, version);

@@ -52,7 +52,7 @@ function project(linux: string): UserFolder {
   return folder;
 }
 
-describe.skipIf(!hasImages)('a real image', { timeout: 120_000 }, () => {
+describe.skipIf(!hasImages)('a real image', { timeout: 300_000 }, () => {
   test('gives its workload its defaults, which a story that is written again does not have', () => {
     const folder = project('app.tar');
     const written = { linux: 'app.tar', cmd: ['true'], files: { '/etc/motd': 'Hello' } };

@@ -107,6 +107,8 @@ describeOnEachServer('the settings for JetStream', () => {
 const maintenance = `
 name: the machines of a Troupe are drained one after the other
 cluster: { nodes: 3 }
+# The programs do not run here. This is about their manifests.
+assume: [calls, commands, probes]
 manifests:
   - kubernetes
   - apiVersion: v1

@@ -98,11 +98,11 @@ async function printListing(
   const consequences = args.cause === undefined ? undefined : new CausedEvents(parseCauseId('cause', args.cause, base));
   const view = search?.isCounted ? { add: () => {} } : createView(request, paper, form, base, consequences);
   const detailOf = ({ record }: ListingEntry) =>
-    (args.body ? asJson : shortValue)(recordBody(record, args.all === true));
+    (args.body ? bodyAsJson : shortValue)(recordBody(record, args.all === true));
   const searched = {
     lineOf: (entry: ListingEntry, detail: string) => plainText(entryLine(entry, detail, form)),
     withNames: names.withNames,
-    bodyOf: ({ record }: ListingEntry) => asJson(recordBody(record, args.all === true)),
+    bodyOf: ({ record }: ListingEntry) => bodyAsJson(recordBody(record, args.all === true)),
   };
   const grep = search && new SearchView(search, searched, view, () => paper.print([['dim', '--']]));
   const shown: ListingView = grep ?? view;
@@ -122,6 +122,16 @@ async function printListing(
   for (const line of [...(isEmpty ? [hint] : []), ...missing]) printNote(line);
   if (header?.leavesOutPackets) printNote(`this trace is ${leftOutSummary}`);
   return missing.length > 0 || grep?.found === 0 ? 1 : 0;
+}
+
+/** The files of a database can make a body longer than any string. */
+function bodyAsJson(body: unknown): string {
+  try {
+    return asJson(body);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    return '"(left out: this body has more than 500 MB as JSON)"';
+  }
 }
 
 /** Returns the body of the message of a record. If all records are listed, only the sending has it. */

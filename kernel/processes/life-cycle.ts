@@ -52,11 +52,11 @@ export function forkProcess(k: ProcessKernel, sharesMemory: boolean): Thread {
 }
 
 function addClone(k: ProcessKernel, process: Process, id: number, sharesMemory: boolean): Thread {
-  const { name, mask } = k.current;
+  const { name, mask, scheduling } = k.current;
   k.processor.clone(k.thread, id, sharesMemory);
   k.processor.setRegister(id, 'result', 0);
   k.state.waits.woken.push(id);
-  return addThread(k.table, process, id, name, mask);
+  return Object.assign(addThread(k.table, process, id, name, mask), { scheduling });
 }
 
 /** Ends a thread, wherever it waits. It becomes the present one. */

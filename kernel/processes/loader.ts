@@ -104,7 +104,8 @@ function findProgram(
 /** Ends the old program, and keeps of the process what a new one inherits. */
 function beginProgram(k: ProcessKernel, { path: executable, status }: KnownInode, { path, argv, env }: Command): void {
   const { table, process } = k;
-  const { mask, pending } = process.threads.length > 0 ? k.current : { mask: 0n, pending: [] };
+  const { mask, pending, scheduling } =
+    process.threads.length > 0 ? k.current : { mask: 0n, pending: [], scheduling: {} };
   endProgram(k, process);
   for (const [fd, { closesOnExec }] of process.descriptors.open) if (closesOnExec) k.close(fd);
   for (const [id, timer] of process.timers)
@@ -115,6 +116,7 @@ function beginProgram(k: ProcessKernel, { path: executable, status }: KnownInode
   Object.assign(process, { executable, argv, env, hasExecuted: true, space: makeAddressSpace(++table.spaceCount) });
   const thread = addThread(table, process, process.pid, path.slice(path.lastIndexOf('/') + 1).slice(0, 15), 0n);
   thread.pending.push(...pending);
+  thread.scheduling = scheduling;
   changeMask(k, thread, mask);
   k.processor.start(thread.id);
   k.select(thread);

@@ -33,6 +33,8 @@ export interface Thread {
   /** Since its last call: the real CPU time, and the virtual time for which it has spun. */
   busyMs: number;
   spunMs: number;
+  /** What it has chosen, and passes on. One thread runs at a time anyway. */
+  scheduling: { readonly policy?: number; readonly cores?: readonly number[] };
 
   mask: bigint;
   /** Its own mask, while a call such as `ppoll` has set another. */
@@ -231,6 +233,7 @@ export function addThread(table: ProcessTable, process: Process, id: number, nam
     readingNs: readingNsMin,
     busyMs: 0,
     spunMs: 0,
+    scheduling: {},
     mask,
     maskAfterCall: undefined,
     pending: [],

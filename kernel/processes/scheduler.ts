@@ -7,6 +7,7 @@ import { familyCalls } from './calls/family-calls.ts';
 import { futexCalls } from './calls/futex-calls.ts';
 import { ipcCalls } from './calls/ipc-calls.ts';
 import { memoryCalls } from './calls/memory-calls.ts';
+import { schedulingCalls } from './calls/scheduling-calls.ts';
 import { settingCalls } from './calls/setting-calls.ts';
 import { signalCalls } from './calls/signal-calls.ts';
 import { timeCalls } from './calls/time-calls.ts';
@@ -50,6 +51,7 @@ const enter = callEntryWith<ProcessKernel>([
   ipcCalls,
   userCalls,
   settingCalls,
+  schedulingCalls,
 ]);
 
 /** What a call takes in virtual time, so that a loop which polls comes to an end. Computing takes none. */

@@ -1,4 +1,4 @@
-/** The calls for the settings of a process: its limits, its scheduling and `prctl`. And those that a container is always refused. */
+/** The calls for the settings of a process: its limits and `prctl`. And those that a container is always refused. */
 
 import { decodeBytes, encodeBytes } from '../../../protocol/byte-text.ts';
 import { type CallError, fail, refuse } from '../../calls/errors.ts';
@@ -11,15 +11,11 @@ import { type Limit, resources } from '../process-table.ts';
 import { changeCredentials } from './user-calls.ts';
 
 const notPermitted = 'Operation not permitted';
-/** A thread that only yields lets this much time pass. */
-const yieldNs = 10_000;
 /** The limits that have no effect here. A low limit on CPU time has none either, since computing takes no time. */
 const ignoredLimits: Readonly<Record<number, string>> = {
   [resources.fileSize]: 'the size of files',
   [resources.data]: 'the size of data',
 };
-/** SCHED_OTHER, SCHED_BATCH and SCHED_IDLE. The others are for real time. */
-const normalPolicies = [0, 3, 5];
 
 /** Container runtimes or older kernels refuse these, and programs have another way. */
 const absentCalls = `clone3 rseq io_uring_setup io_setup userfaultfd pkey_alloc get_mempolicy set_mempolicy mbind
@@ -60,46 +56,7 @@ export const settingCalls: ProcessCalls = {
   },
   // Addresses are never random, which is all that programs ask of it.
   personality: hint,
-
-  sched_yield(k) {
-    k.yields = true;
-    k.table.clock.nowNs += yieldNs;
-  },
-  sched_getaffinity(k, pid, room, into) {
-    const mask = new Uint8Array(8 * Math.ceil(k.cores / 64)).map(
-      (_, i) => 2 ** Math.max(0, Math.min(8, k.cores - 8 * i)) - 1,
-    );
-    k.processAt(pid);
-    return room < mask.length || room % 8 !== 0 ? fail('Invalid argument') : k.setBytes(into, mask);
-  },
-  sched_setaffinity(k, pid) {
-    k.processAt(pid);
-    k.host.notSimulated('a choice of processors with sched_setaffinity', true);
-  },
-  getcpu(k, ...places) {
-    for (const at of places.slice(0, 2)) if (at !== 0) k.setInts(at, [0]);
-  },
-  sched_getscheduler: (k, pid) => void k.processAt(pid),
-  sched_setscheduler: (_, __, policy) => (normalPolicies.includes(policy) ? 0 : fail(notPermitted)),
-  sched_getparam: (k, pid, into) => k.processAt(pid) && k.setInts(into, [0]),
-  sched_setparam: (k, _, at) => (k.int(at) === 0 ? 0 : fail('Invalid argument')),
-  sched_get_priority_min: (_, policy) => Number(isRealTime(policy)),
-  sched_get_priority_max: (_, policy) => 99 * Number(isRealTime(policy)),
-  sched_rr_get_interval: (k, _, into) => k.setNumbers(into, [0, 4_000_000]),
-  getpriority: (k, which, who) => 20 - k.processAt(which === 0 ? who : 0).niceness,
-  setpriority(k, which, who, given) {
-    const process = k.processAt(which === 0 ? who : 0);
-    const niceness = Math.max(-20, Math.min(19, given | 0));
-    if (niceness < process.niceness && !k.can('SYS_NICE')) fail('Permission denied');
-    process.niceness = niceness;
-  },
-  ioprio_get: hint,
-  ioprio_set: hint,
 };
-
-function isRealTime(policy: number): boolean {
-  return policy >>> 0 > 6 ? fail('Invalid argument') : policy === 1 || policy === 2;
-}
 
 function limit(k: ProcessKernel, pid: number, resource: number, at: number, oldAt: number): void {
   const process = k.processAt(pid);

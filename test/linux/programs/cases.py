@@ -180,6 +180,14 @@ def limits():
     print(attempt(mmap.mmap, -1, 2**31))
 
 
+def scheduling():
+    first = min(os.sched_getaffinity(0))
+    os.sched_setaffinity(0, {first})
+    os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))
+    print(attempt(os.sched_setaffinity, 0, set()), attempt(os.sched_setparam, -1, os.sched_param(0)))
+    subprocess.run([sys.executable, '-c', 'import os; print(len(os.sched_getaffinity(0)), os.sched_getscheduler(0))'])
+
+
 def faults():
     run = lambda script: subprocess.run([sys.executable, '-X', 'faulthandler', '-c', script], capture_output=True)
     overflow = 'import faulthandler; faulthandler._stack_overflow()'

@@ -2,7 +2,7 @@
 
 import { parseArgs } from 'citty';
 import { findExample } from '../../story/shipped-experiments.ts';
-import { checkArguments, mapInputs, UnknownOptionError, UsageError } from '../shared/arguments.ts';
+import { checkArguments, mapInputs, refuseExtra, UnknownOptionError, UsageError } from '../shared/arguments.ts';
 import type { CliCommand, CommandLine } from '../shared/cli-command.ts';
 import type { FoundCommand } from './command-tree.ts';
 import { usageOf } from './help.ts';
@@ -17,7 +17,9 @@ export async function parseCommandLine(
 ): Promise<CommandLine> {
   const rawArgs = mapInputs(command.args, words, findExample);
   try {
-    return { rawArgs, args: parseArgs(checkArguments(path, command.args, rawArgs), command.args) };
+    const args = parseArgs(checkArguments(path, command.args, rawArgs), command.args);
+    if (Object.values(command.args).every(({ type }) => type !== 'positional')) refuseExtra(args._, 0);
+    return { rawArgs, args };
   } catch (error) {
     if (error instanceof UnknownOptionError) throw await explainOption(root, path, command.args, error);
     const [, missing] = /^Missing required positional argument: (.*)/.exec((error as Error).message) ?? [];

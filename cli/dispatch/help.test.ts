@@ -143,6 +143,7 @@ test.each([
   ['run x --seed', '--seed needs a value', 'write --seed N'],
   ['run', 'troupe run needs STORY', 'write troupe run STORY... [options]'],
   ['cluster speed', 'troupe cluster speed needs SPEED', 'write troupe cluster speed SPEED [options]'],
+  ['up story.yaml', 'unexpected argument "story.yaml"', 'omit it'],
   ['generate site a b', 'unexpected argument "b"', 'omit it'],
 ])('troupe %s is bad usage: %s', async (line, problem, fix) => {
   expect(await runTroupe(line.split(' '))).toBe(2);

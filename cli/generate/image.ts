@@ -7,7 +7,6 @@ import { natsImageSpec, troupeImageSpec } from '../../deploy/container/image-spe
 import { version } from '../../engine/process/version.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { packageFolder } from '../../story/shipped-experiments.ts';
-import { UsageError } from '../shared/arguments.ts';
 import { defineCommand, option } from '../shared/cli-command.ts';
 import { printLine } from '../shared/terminal.ts';
 
@@ -29,8 +28,6 @@ export const command = defineCommand({
     base: option('IMAGE', 'A base image with Node (default on Linux: a copy of the installed Node)'),
   },
   run({ args }) {
-    if (args._[0] !== undefined)
-      throw new UsageError('troupe generate image takes only options', `write --tag ${args._[0]}`);
     // A container cannot run the Node of another system.
     const foreignBase = process.platform === 'linux' ? undefined : `node:${process.versions.node.split('.')[0]}-slim`;
     const base = args.base ?? foreignBase;

@@ -91,7 +91,7 @@ export class ClusterSnapshot {
       if (pod !== undefined) this.#setPod({ ...pod, ...unpackPodState(state), status });
     }
     for (const id of change.removedPods ?? []) this.#removePod(id);
-    for (const of of change.removedReasons ?? []) this.reasons.delete(of);
+    for (const key of change.removedReasons ?? []) this.reasons.delete(key);
     for (const reason of change.reasons ?? []) this.reasons.set(reason.of, reason);
     for (const replica of change.replicas ?? []) this.replicas.set(replica.address, replica);
     for (const service of change.services ?? []) this.services.set(service.key, service);

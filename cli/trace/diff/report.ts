@@ -95,10 +95,10 @@ function printFirstDifference({ atMs, acts, fields, causes }: FirstDifference, o
   const chains = causes.map((chain, i) => shortenChain(chain.map((cause) => eventLine(cause, beginMs[i as RunIndex]))));
   const areAlike = isDeepStrictEqual(...(causes.map((chain) => chain.map(recordType)) as [string[], string[]]));
   if (areAlike) printBlock('both', chains[0] ?? [], colours.dim);
-  for (const of of [0, 1] as const) {
-    if (!areAlike) printBlock(names[of], chains[of] ?? [], colours.dim);
-    const eventLines = acts[of].slice(0, limits.fields).map(({ record }) => eventLine(record, beginMs[of]));
-    const head = areAlike || causes[of].length === 0 ? names[of] : '';
+  for (const side of [0, 1] as const) {
+    if (!areAlike) printBlock(names[side], chains[side] ?? [], colours.dim);
+    const eventLines = acts[side].slice(0, limits.fields).map(({ record }) => eventLine(record, beginMs[side]));
+    const head = areAlike || causes[side].length === 0 ? names[side] : '';
     printBlock(head, eventLines.length === 0 ? ['nothing of the kind'] : eventLines);
   }
   const rows = fields

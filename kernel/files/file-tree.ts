@@ -98,7 +98,7 @@ export class FileTree {
       return this.#load(inode, status);
     // The kubelet replaces its files, and the kernel makes its own anew. Who has one open keeps what it had.
     const usesTls = this.system.store.realImage !== undefined;
-    const content = pagesOf(withAuthority(path, this.system.read(given), usesTls) ?? '');
+    const content = pagesOf(withAuthority(path, this.system.read(found), usesTls) ?? '');
     return { ...inode, isLinked: false, isCopy: true, status: { ...status, size: content.size }, content };
   }
 

@@ -166,6 +166,7 @@ export function readPages(file: PagedFile, start: number, into: ReadTarget): voi
 export function pagesOf(content: FileContent): PagedFile {
   if (typeof content !== 'string') return content;
   if (isSizeOnly(content)) return withSize(emptyFile, sizeOfContent(content));
+  if (!/\P{ASCII}/u.test(content)) return withWrite(emptyFile, 0, content);
   const bytes = encodeBytes(content);
   let all = '';
   for (let at = 0; at < bytes.length; at += pageBytes)

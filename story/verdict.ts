@@ -53,7 +53,7 @@ const assumptionFixes: Partial<Record<AssumptionName, string>> = {
   probes: 'set "ports" or "replies" in the image',
   pages: 'set "replies" in the image',
   memory: 'set "memoryBytes" in the image',
-  protocols: 'run a server that speaks the protocol, as a program in Node.js or Go, or set "rawReplies" in its image',
+  protocols: 'run the real server with "linux: docker" in the workload of its image, or set "rawReplies" there',
 };
 
 /** Returns the evidence that a run which has not failed did not test its claims, whether its story accepts it or not. */

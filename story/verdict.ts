@@ -49,7 +49,7 @@ const assumptionFixes: Partial<Record<AssumptionName, string>> = {
   traffic: 'set its "from", or find out what is not ready',
   'hollow-nodes': 'run these pods on full nodes',
   calls: 'describe the calls with "dependencies" in the image of the caller',
-  commands: 'describe it with "commands" or "files" in the image, or do without it',
+  commands: 'do without it, or for a script, describe it with "commands" or "files" in the image',
   probes: 'set "ports" or "replies" in the image',
   pages: 'set "replies" in the image',
   memory: 'set "memoryBytes" in the image',

@@ -1,11 +1,11 @@
 /** The real processes of one container, as the kernel's `Processor`. */
 
-import { leaveCore } from './cores.ts';
 import { type SavedObject, SavesItself } from '../../../engine/saves-itself.ts';
 import { x86Abi } from '../../../kernel/linux/x86-64-abi.ts';
 import { type AddressRange, protections } from '../../../kernel/memory/address-space.ts';
 import type { Backing, Processor, SignalFrame, ThreadClock } from '../../../kernel/processes/processor.ts';
 import { pageBytes } from '../../../protocol/files/pages.ts';
+import { leaveCore } from './cores.ts';
 import { features, findPatches, type Patch } from './cpuid.ts';
 import { firstProcess } from './first-process.ts';
 import { copyThreads, killThreads } from './frozen-processes.ts';

@@ -23,11 +23,12 @@ test.each(released)('troupe %s, with each of its options', async (path, options)
   const { command, rest } = await findCommand(rootCommand, path.split(' '));
   if ('table' in command) throw new Error(`troupe ${path} is not a command`);
   expect(rest).toEqual([]);
+  const takesArguments = Object.values(command.args).some(({ type }) => type === 'positional');
   for (const option of options) {
     const [, letter, name = '', hasValue] = /^(?:(-\w)\/)?--([\w-]+)(=)?$/.exec(option) ?? [];
     const expected = hasValue ? { [name]: 'value' } : { [name.replace(/^no-/, '')]: !name.startsWith('no-') };
     for (const word of [`--${name}`, letter ?? `--${name}`]) {
-      const words = ['first', 'second', word, ...(hasValue ? ['value'] : [])];
+      const words = [...(takesArguments ? ['first', 'second'] : []), word, ...(hasValue ? ['value'] : [])];
       expect({ ...(await parseCommandLine(rootCommand, path, command, words)).args }, word).toMatchObject(expected);
     }
   }

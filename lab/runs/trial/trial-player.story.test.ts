@@ -182,7 +182,6 @@ const hiddenFields = {
   CompiledChart: 'configurations raised lastStates',
   EventLog: 'tell',
   FailureCauses: 'engine',
-  LogSearches: 'searches',
   MacroResultCache: 'known',
   MessageCounter: 'counters',
   ObjectFields: 'texts table required',

@@ -80,7 +80,7 @@ export class DiskFiles {
     return this.reopen(tree.find(path, has('noFollow')), flags, isNew);
   }
 
-  /** Opens an inode, which need not have a name. Whoever has just made it may do anything. */
+  /** Opens an inode, which need not have a name. A new one is opened without checking its mode. */
   reopen(inode: KnownInode, flags: number, isNew = false): DiskFile {
     const tree = this.#tree;
     const has = (flag: keyof typeof openFlags) => (flags & openFlags[flag]) !== 0;

@@ -213,7 +213,7 @@ describe('the cache', () => {
     return linuxCache.path(`layers/${digest.slice('sha256:'.length)}`);
   }
 
-  test('a layer that has lost a file is not used, and is mended when it is stored again', () => {
+  test('a layer that has lost a file is not used, and is repaired when it is stored again', () => {
     folderWithCache();
     const file = join(store('text'), '0');
     rmSync(file);

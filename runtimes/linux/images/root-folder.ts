@@ -51,7 +51,7 @@ function listFolder(folder: string): { entries: LayerEntry[]; versions: number[]
     const found = entryOfFile(file, stats);
     if (found === undefined) continue;
     const { source, uid, gid, ...entry } = found;
-    // Whoever unpacks a root file system without being root owns what root should own.
+    // If an ordinary user has unpacked the folder, its files belong to that user instead of root.
     entries.push({ ...entry, path, uid: uid === top.uid ? 0 : uid, gid: gid === top.gid ? 0 : gid });
     versions.push(stats.ino, stats.ctimeMs);
     if (entry.type === 'directory' && !mountPoints.includes(path))

@@ -68,7 +68,7 @@ export function addPair(k: LinuxKernel, into: number, files: readonly OpenFile[]
 }
 
 function openPipe(k: LinuxKernel, into: number, flags: number): void {
-  if (flags & openFlags.direct) refuse(k.host, 'a pipe of packets', 'Invalid argument');
+  if (k.abi.swapOpenFlags(flags) & openFlags.direct) refuse(k.host, 'a pipe of packets', 'Invalid argument');
   if (flags & ~(closeOnExec | nonBlocking)) fail('Invalid argument');
   addPair(k, into, makePipe(++k.state.files.inodeCount, flags & nonBlocking), flags);
 }
@@ -97,6 +97,13 @@ const fcntlCommands: Readonly<Record<number, string>> = {
   1036: 'SET_RW_HINT',
 };
 
+function setStatusFlags(k: LinuxKernel, file: OpenFile, flags: number): void {
+  if (flags & openFlags.direct && file.kind === 'pipe') refuse(k.host, 'a pipe of packets', 'Invalid argument');
+  if (flags & openFlags.direct && file.kind !== 'disk') fail('Invalid argument');
+  setSignalsInput(file, (flags & openFlags.signalsInput) !== 0);
+  file.flags = (file.flags & ~statusFlags) | (flags & statusFlags);
+}
+
 function fcntl(k: LinuxKernel, fd: number, number: number, value: number): CallOutcome {
   const { descriptors } = k.process;
   const command = fcntlCommands[number] ?? refuse(k.host, `the command ${number} of fcntl`, 'Invalid argument');
@@ -112,12 +119,9 @@ function fcntl(k: LinuxKernel, fd: number, number: number, value: number): CallO
       descriptorAt(descriptors, fd).closesOnExec = (value & 1) !== 0;
       return 0;
     case 'GETFL':
-      return file.flags;
+      return k.abi.swapOpenFlags(file.flags);
     case 'SETFL':
-      if (value & openFlags.direct && file.kind === 'pipe') refuse(k.host, 'a pipe of packets', 'Invalid argument');
-      if (value & openFlags.direct && file.kind !== 'disk') fail('Invalid argument');
-      setSignalsInput(file, (value & openFlags.signalsInput) !== 0);
-      file.flags = (file.flags & ~statusFlags) | (value & statusFlags);
+      setStatusFlags(k, file, k.abi.swapOpenFlags(value));
       return 0;
     case 'SETOWN':
       return setOwner(file, value | 0);

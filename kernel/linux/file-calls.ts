@@ -27,7 +27,8 @@ const allocationModes: Readonly<Record<number, 'allocate' | 'punch' | 'zero'>> =
 };
 
 export const fileCalls: CallTable = {
-  openat(k, fd, at, flags, mode) {
+  openat(k, fd, at, given, mode) {
+    const flags = k.abi.swapOpenFlags(given);
     // Without a free descriptor, no file is made.
     freeDescriptor(k.process.descriptors);
     const file = k.resumed?.wait.for === 'readiness' ? k.fileAt(fd) : open(k, pathAt(k, fd, at), flags, mode);

@@ -48,6 +48,10 @@ export const genericAbi: Abi = {
   machine: 'x86_64',
   status: { bytes: 128, mode: 16, links: 20, uid: 24, gid: 28, deviceNumber: 32 },
   epollEventBytes: 16,
+  semaphoreTimeWords: 2,
+  signalStackBytesMin: 2048,
+  clonesWithPointerFirst: true,
+  swapOpenFlags: (flags) => flags,
   nameOf(number) {
     const name = firstNames[number] ?? sharedNameOf(number) ?? '-';
     if (name === 'riscv_hwprobe') return undefined;

@@ -41,10 +41,9 @@ export const x86Abi: Abi = {
   machine: 'x86_64',
   status: { bytes: 144, links: 16, mode: 24, uid: 28, gid: 32, deviceNumber: 40 },
   epollEventBytes: 12,
+  semaphoreTimeWords: 4,
+  signalStackBytesMin: 2048,
+  clonesWithPointerFirst: false,
+  swapOpenFlags: (flags) => flags,
   nameOf: (number) => names[number] ?? sharedNameOf(number),
 };
-
-/** The numbers of the calls, by their names. */
-export const x86Numbers: ReadonlyMap<string, number> = new Map(
-  Array.from({ length: 512 }, (_, number) => [x86Abi.nameOf(number) ?? '', number]),
-);

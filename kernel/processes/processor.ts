@@ -14,6 +14,13 @@ export interface ThreadClock {
   wallOffsetUs: number;
 }
 
+/** Where the instructions for random numbers get theirs. */
+export interface Chance {
+  random(): number;
+}
+
+export type RegisterName = 'stack' | 'threadPointer' | 'instruction' | 'result';
+
 export interface PendingCall {
   readonly number: number;
   readonly args: readonly number[];
@@ -46,6 +53,7 @@ export interface SignalContext {
 export interface SignalFrame extends SignalContext {
   readonly info: SignalInfo;
   readonly handler: number;
+  /** Where it returns to, or 0 if the program has left that to Linux. */
   readonly restorer: number;
   /** The top of another stack for the handler. */
   readonly stackTop: number | undefined;
@@ -71,10 +79,10 @@ export interface Processor {
   clone(parent: number, child: number, sharesMemory: boolean): void;
   /** Memory ends with its last thread. */
   end(thread: number): void;
-  run(thread: number, clock: ThreadClock): ThreadStop;
+  run(thread: number, clock: ThreadClock, chance: Chance): ThreadStop;
 
-  getRegister(thread: number, name: 'stack' | 'threadPointer' | 'instruction'): number;
-  setRegister(thread: number, name: 'stack' | 'threadPointer' | 'instruction' | 'result', value: number): void;
+  getRegister(thread: number, name: RegisterName): number;
+  setRegister(thread: number, name: RegisterName, value: number): void;
   /** Lets a thread make its last call again. */
   repeatCall(thread: number): void;
   /** Both return nothing true if the stack has no room, or no frame. */

@@ -148,8 +148,8 @@ function runOwnCode(k: ProcessKernel, supervisor: Supervisor, thread: Thread): T
   const { id, process } = thread;
   const beforeNs = clock.nowNs;
   clock.readingNs = thread.readingNs;
-  let stop = processor.run(id, clock);
-  for (; stop.is === 'busy'; stop = processor.run(id, clock)) {
+  let stop = processor.run(id, clock, k.host);
+  for (; stop.is === 'busy'; stop = processor.run(id, clock, k.host)) {
     thread.busyMs += stop.cpuMs;
     if (!supervisor.onStop()) return undefined;
     if (thread.busyMs >= loopMsMax) return void endLoop(k, supervisor, thread);

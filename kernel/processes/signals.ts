@@ -9,6 +9,7 @@ import { isThread, noSignalStack, type Process, type SignalAction, type Thread }
 export const actionFlags = {
   noChildStop: 1,
   noChildWait: 2,
+  restorer: 0x400_0000,
   onStack: 0x800_0000,
   restart: 0x1000_0000,
   noDefer: 0x4000_0000,
@@ -147,7 +148,8 @@ export function isOnSignalStack({ processor, current: { id, signalStack } }: Pro
 
 function enterHandler(k: ProcessKernel, info: SignalInfo): void {
   const { current: thread, process } = k;
-  const { handler, flags, restorer, mask } = actionOf(process, info.signal);
+  const { handler, flags, mask, ...action } = actionOf(process, info.signal);
+  const restorer = flags & actionFlags.restorer ? action.restorer : 0;
   const { signalStack: stack, maskAfterCall = thread.mask } = thread;
   const switches = flags & actionFlags.onStack && stack.size > 0 && !isOnSignalStack(k);
   const stackTop = switches ? stack.start + stack.size : undefined;

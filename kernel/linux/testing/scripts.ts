@@ -3,9 +3,12 @@
  * `sleep` lets timeouts of one second end, and `repeat` before a call makes it until it fails.
  */
 
-import { x86Numbers } from '../x86-64-abi.ts';
+import { numbersOf } from '../abi.ts';
+import { x86Abi } from '../x86-64-abi.ts';
 import { type Argument, argumentKinds, numberOf } from './call-arguments.ts';
 import { errorNames } from './x86-64.ts';
+
+const x86Numbers = numbersOf(x86Abi);
 
 /** Where the memory of a script begins. */
 export const memoryStart = 0x1000_0000;

@@ -48,7 +48,10 @@ interface ProcessFile extends EventCounter {
 }
 
 export const familyCalls: ProcessCalls = {
-  clone,
+  clone: (k, flags, stack, parentAt, fourth, fifth) =>
+    k.abi.clonesWithPointerFirst
+      ? clone(k, flags, stack, parentAt, fifth, fourth)
+      : clone(k, flags, stack, parentAt, fourth, fifth),
   fork: (k) => clone(k, signals.child),
   vfork: (k) => clone(k, signals.child | clones.memory | clones.vfork),
   execve: (k, pathAt, argvAt, envAt) => replaceProgram(k, k.memory.readText(pathAt), argvAt, envAt),

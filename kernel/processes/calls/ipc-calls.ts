@@ -86,7 +86,8 @@ export const ipcCalls: ProcessCalls = {
       for (const [i, semaphore] of semaphores.entries()) change(semaphore, k.memory.read(at + 2 * i, 2).readUInt16LE());
     else if (command === commands.values)
       k.setBytes(at, new Uint8Array(Uint16Array.from(semaphores, ({ value }) => value).buffer));
-    else if (command === commands.describe) describe(k, set, at, [0, 0, 0, 0, semaphores.length, 0, 0]);
+    else if (command === commands.describe)
+      describe(k, set, at, [...Array(k.abi.semaphoreTimeWords).fill(0), semaphores.length, 0, 0]);
     else control(k, set, command, at);
     return 0;
   },

@@ -23,9 +23,6 @@ import {
 } from '../signals.ts';
 import { processOfFile } from './family-calls.ts';
 
-/** MINSIGSTKSZ */
-const stackBytesMin = 2048;
-
 export const signalCalls: ProcessCalls = {
   rt_sigaction(k, signal, at, oldAt) {
     const { process } = k;
@@ -74,7 +71,7 @@ export const signalCalls: ProcessCalls = {
       const flags = k.int(at + 8);
       if (isInUse) fail('Operation not permitted');
       if ((flags & ~stackFlags.disarms) > stackFlags.disabled) fail('Invalid argument');
-      if (!(flags & stackFlags.disabled) && size < stackBytesMin) fail('Cannot allocate memory');
+      if (!(flags & stackFlags.disabled) && size < k.abi.signalStackBytesMin) fail('Cannot allocate memory');
       thread.signalStack = withoutUse({ start, flags, size });
     }
     if (oldAt !== 0) k.setNumbers(oldAt, [old.start, (old.flags | Number(isInUse)) >>> 0, old.size]);

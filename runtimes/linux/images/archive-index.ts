@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { canonicalReference, parseReference, repositoryOf, withoutVersion } from '../../../protocol/image-reference.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
+import { architecture } from '../processors/own-architecture.ts';
 import { digestOfBytes } from './chunks.ts';
 import { isDigest } from './layer-cache.ts';
 import type { ImageConfig, StoredImage } from './stored-image.ts';
@@ -42,7 +43,7 @@ interface ConfigDocument {
   readonly rootfs?: { readonly diff_ids?: readonly string[] | null };
 }
 
-export const ownPlatform = 'linux/amd64';
+export const ownPlatform = architecture.platform;
 
 /** Returns the only image of an archive, or else that of a name. @throws InputError, or Error if the archive is damaged */
 export function chooseImage(documents: Documents, name: string, file: string): ListedImage {
@@ -55,8 +56,8 @@ export function chooseImage(documents: Documents, name: string, file: string): L
   const named = areAlike ? all : all.filter(({ names }) => names.some((one) => isNameOf(name, one)));
   const [image, ...others] = named.filter(({ platform }) => platform === ownPlatform);
   if (image === undefined && named.length > 0) {
-    const what = `the image ${name} is for ${named.map(({ platform }) => platform).join(', ')}, and only ${ownPlatform} can run`;
-    throw refuse(what, `build or pull it with --platform ${ownPlatform}`);
+    const what = `the image ${name} is for ${named.map(({ platform }) => platform).join(', ')}, and this machine runs only ${ownPlatform}`;
+    throw refuse(what, `build or pull it with --platform ${ownPlatform}, or use a machine of its architecture`);
   }
   if (image !== undefined && others.every(({ digest }) => digest === image.digest)) return image;
   const names = [...new Set(all.flatMap(({ names }) => names))].join(', ') || 'images without names';

@@ -11,7 +11,14 @@ import { digestOfBytes } from './chunks.ts';
 import { findLayer, type Layer, storeLayer, trimLayers } from './layer-cache.ts';
 import { layeredFiles } from './layered-files.ts';
 import { findImage, readImage } from './sources.ts';
-import { dockerLayout, ociLayout, type TarContent, tarOf } from './testing/archives.ts';
+import {
+  dockerLayout,
+  ociLayout,
+  otherArchitecture,
+  ownArchitecture,
+  type TarContent,
+  tarOf,
+} from './testing/archives.ts';
 import { contentsOf, folderWithCache, writeFiles } from './testing/own-cache.ts';
 
 function write(archive: Uint8Array): string {
@@ -99,14 +106,16 @@ describe.each([ociLayout, dockerLayout])('several images in one archive (%o)', (
     expect(() => filesIn(write(tarOf(layout(images))), wanted)).toThrow(message);
   });
 
-  test('of several platforms, that of x86-64 is taken, and another one alone is refused', () => {
-    const platforms = ['arm64', 'amd64'].map((architecture) => ({
+  test('of several platforms, that of this machine is taken, and another one alone is refused', () => {
+    const platforms = [otherArchitecture, ownArchitecture].map((architecture) => ({
       name: 'app:1',
       architecture,
       layers: [tarOf({ architecture })],
     }));
-    expect(contentsOf(filesIn(write(tarOf(layout(platforms)))))).toEqual({ '/architecture': 'amd64' });
-    expect(() => filesIn(write(tarOf(layout(platforms.slice(0, 1)))))).toThrow(/is for linux\/arm64.*\n.*--platform/);
+    expect(contentsOf(filesIn(write(tarOf(layout(platforms)))))).toEqual({ '/architecture': ownArchitecture });
+    expect(() => filesIn(write(tarOf(layout(platforms.slice(0, 1)))))).toThrow(
+      new RegExp(`is for linux/${otherArchitecture}.*\n.*--platform linux/${ownArchitecture}`),
+    );
   });
 });
 

@@ -4,7 +4,7 @@ import { chmodSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { readDockerImage } from './docker.ts';
-import { dockerLayout, tarOf } from './testing/archives.ts';
+import { dockerLayout, ownArchitecture, tarOf } from './testing/archives.ts';
 import { folderWithCache, writeFiles } from './testing/own-cache.ts';
 
 /** An engine has an image once the file `id` exists, and can pull it if `remote` does. */
@@ -43,10 +43,10 @@ test('an image is saved once, and again when its name stands for another one', (
   expect(calls('pull')).toEqual([]);
 });
 
-test('a missing image is pulled for x86-64, by Podman if Docker does not answer', () => {
+test('a missing image is pulled for this machine, by Podman if Docker does not answer', () => {
   const { calls } = install({ docker: stopped, podman: working }, { remote: 'one' });
   expect(readDockerImage('example.com/app:1').config.User).toBe('one');
-  expect(calls('pull')).toEqual(['podman pull --platform linux/amd64 example.com/app:1']);
+  expect(calls('pull')).toEqual([`podman pull --platform linux/${ownArchitecture} example.com/app:1`]);
 });
 
 test.each([

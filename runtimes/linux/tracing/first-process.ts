@@ -1,8 +1,11 @@
 /** The process of which every traced one is a copy: the stub, with nothing else in its memory. Troupe has one, from its first use on. */
 
 import { ftruncateSync, writeSync } from 'node:fs';
+import { workingDirectory } from '../../../kernel/kernel.ts';
+import { architecture } from '../processors/own-architecture.ts';
+import { sharedAt, sharedBytes, stubAt } from '../processors/stub-layout.ts';
 import { FixedMemory, numberOf, openMemoryFile, ownCall, pathOfDescriptor, spawn } from './own-calls.ts';
-import { seccompFilter, sharedAt, sharedBytes, stubFile } from './stub.ts';
+import { seccompFilter, stubFile } from './stub.ts';
 import { type RealCall, Tracee } from './tracee.ts';
 
 export interface FirstProcess {
@@ -18,7 +21,6 @@ export interface FirstProcess {
 /** This machine cannot run Linux programs. The message says why. */
 export class TracingError extends Error {}
 
-const addressesEnd = 2 ** 47 - 4096;
 let first: FirstProcess | undefined;
 
 /** @throws TracingError */
@@ -43,13 +45,12 @@ function launch(): FirstProcess {
   const required: readonly RealCall[] = [
     ['close_range', 0, 2 ** 31],
     // The shared memory takes the place of a copy that has the same calls, so the stub goes on with them.
-    ['open', pathOfDescriptor(file), 2],
+    ['openat', workingDirectory, pathOfDescriptor(file), 2],
     ['mmap', sharedAt, sharedBytes, 3, 0x11, 0],
     ['close', 0],
     // Ctrl-C is for Troupe, which stops its containers in its own way.
     ['setsid'],
-    // PR_SET_TSC makes `rdtsc` fault, and PR_SET_THP_DISABLE keeps the size of its memory the same on all machines.
-    ['prctl', 26, 2],
+    // PR_SET_THP_DISABLE keeps the size of its memory the same on all machines.
     ['prctl', 41, 1],
     // PR_SET_NO_NEW_PRIVS, and PR_SET_SECCOMP.
     ['prctl', 38, 1],
@@ -60,8 +61,13 @@ function launch(): FirstProcess {
     tracee.kill();
     throw new TracingError(`it refuses the system call ${required[failed]?.[0]}`);
   }
-  // Its stack and the real vDSO are at random places. Some kernels keep those, which does no harm.
-  tracee.call([['munmap', sharedAt + sharedBytes, addressesEnd - sharedAt - sharedBytes]]);
+  const end = sharedAt + sharedBytes;
+  tracee.call([
+    ...architecture.settings.map((args) => ['prctl', ...args] as const),
+    // Its stack and the real vDSO are at random places. Some kernels keep those, which does no harm.
+    ['munmap', 0, stubAt],
+    ['munmap', end, architecture.addressesEnd - end],
+  ]);
   return { tracee, shared, vectors: tracee.getVectors(), bytes: tracee.measure() };
 }
 

@@ -1,6 +1,6 @@
 /** The processes of a container in a checkpoint: a fork of each that never runs, and the registers of their threads. */
 
-import { RealMemory, type ThreadContext } from './real-memory.ts';
+import type { RealMemory, ThreadContext } from './real-memory.ts';
 
 type Threads = ReadonlyMap<number, ThreadContext>;
 
@@ -10,7 +10,7 @@ export function copyThreads(threads: Threads): Threads {
   for (const { memory } of threads.values())
     copies.getOrInsertComputed(memory, () => {
       memory.saveVectors();
-      return new RealMemory(memory.tracee.fork(), memory.inheritedBytes);
+      return memory.fork(memory.inheritedBytes);
     });
   for (const [memory, copy] of copies) copy.parent = copies.get(memory?.parent);
   const copyOf = (thread: ThreadContext) => ({

@@ -2,7 +2,8 @@
 
 import { createRequire } from 'node:module';
 import type * as Koffi from 'koffi';
-import { x86Numbers } from '../../../kernel/linux/x86-64-abi.ts';
+import { numbersOf } from '../../../kernel/linux/abi.ts';
+import { architecture } from '../processors/own-architecture.ts';
 
 const koffi: typeof Koffi = createRequire(import.meta.url)('koffi');
 /** Other systems lack these functions. This module loads there too, so that `findTracingProblem` can refuse. */
@@ -12,8 +13,10 @@ const posixSpawn = declare('int posix_spawn(_Out_ int *, str, void *, void *, vo
 const memfdCreate = declare('int memfd_create(str, unsigned int)');
 const memset = declare('long memset(void *, int, long)');
 
+const numbers = numbersOf(architecture.abi);
+
 export function numberOf(name: string): number {
-  return x86Numbers.get(name) as number;
+  return numbers.get(name) as number;
 }
 
 /** Makes a system call. Returns -1 if it fails, and `lastError` then has the number of the error. */
@@ -26,6 +29,7 @@ export function lastError(): number {
 }
 
 export const currentCore: () => number = declare('int sched_getcpu()');
+export const realPageBytes: () => number = declare('int getpagesize()');
 
 /** Memory that stays where it is, so that the real kernel can be given its address. */
 export class FixedMemory {
@@ -42,15 +46,6 @@ export class FixedMemory {
     this.ints = new Int32Array(memory);
     this.address = mapped ?? memset(this.bytes, 0, 0);
   }
-}
-
-/** Reads and writes a whole number of 64 bits, by its place among such numbers. */
-export function getWord(ints: Int32Array, place: number): number {
-  return ((ints[2 * place] as number) >>> 0) + (ints[2 * place + 1] as number) * 2 ** 32;
-}
-export function setWord(ints: Int32Array, place: number, value: number): void {
-  ints[2 * place] = value;
-  ints[2 * place + 1] = Math.floor(value / 2 ** 32);
 }
 
 /** Returns the descriptor of a new file in memory. */

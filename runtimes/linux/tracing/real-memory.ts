@@ -1,14 +1,12 @@
 /** The memory of one process of a program, with the registers of its threads: a traced process, and how much of it is its own. */
 
-import { getWord } from './own-calls.ts';
-import { places, type Tracee } from './tracee.ts';
+import type { Registers } from '../processors/architecture.ts';
+import { GeneratedCode } from './generated-code.ts';
+import type { Tracee } from './tracee.ts';
 
-/** The registers of a thread. */
-export interface ThreadContext {
+/** A thread. Its `vectors` are out of date while the real process has them. */
+export interface ThreadContext extends Registers {
   readonly memory: RealMemory;
-  readonly registers: Int32Array;
-  /** Out of date while the real process has them. They are replaced, and never changed. */
-  vectors: Buffer;
   /** Which of the registers the real process does not have yet. */
   changed: 'none' | 'result' | 'all';
   /** During its turn: up to which time it may read the clock without a call. */
@@ -20,6 +18,7 @@ export interface ThreadContext {
 
 export class RealMemory {
   readonly tracee: Tracee;
+  readonly generated: GeneratedCode;
   threadCount = 0;
   /** How many of its touched pages its container knows of. */
   countedPages = 0;
@@ -32,9 +31,16 @@ export class RealMemory {
   /** `touchedPages` at that measurement. Undefined if it has given memory back since. */
   #measuredAt: number | undefined;
 
-  constructor(tracee: Tracee, inheritedBytes: number) {
+  constructor(tracee: Tracee, inheritedBytes: number, generated = new GeneratedCode(tracee)) {
     this.tracee = tracee;
     this.inheritedBytes = inheritedBytes;
+    this.generated = generated;
+  }
+
+  /** Returns a copy without threads. */
+  fork(inheritedBytes: number): RealMemory {
+    const tracee = this.tracee.fork();
+    return new RealMemory(tracee, inheritedBytes, new GeneratedCode(tracee, this.generated));
   }
 
   /** Gives the real process the registers of a thread. */
@@ -46,7 +52,7 @@ export class RealMemory {
       tracee.setVectors(thread.vectors);
     }
     if (tracee.holder !== thread || thread.changed === 'all') tracee.setRegisters(thread.registers);
-    else if (thread.changed === 'result') tracee.setResult(getWord(thread.registers, places.rax));
+    else if (thread.changed === 'result') tracee.setResult(thread.registers);
     this.#vectorsOf = thread;
     tracee.holder = thread;
     thread.changed = 'none';

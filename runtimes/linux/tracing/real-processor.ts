@@ -1,36 +1,33 @@
 /** The real processes of one container, as the kernel's `Processor`. */
 
 import { type SavedObject, SavesItself } from '../../../engine/saves-itself.ts';
-import { x86Abi } from '../../../kernel/linux/x86-64-abi.ts';
+import { workingDirectory } from '../../../kernel/kernel.ts';
 import { type AddressRange, protections } from '../../../kernel/memory/address-space.ts';
-import type { Backing, Processor, SignalFrame, ThreadClock } from '../../../kernel/processes/processor.ts';
+import type {
+  Backing,
+  Chance,
+  Processor,
+  RegisterName,
+  SignalFrame,
+  ThreadClock,
+} from '../../../kernel/processes/processor.ts';
 import { pageBytes } from '../../../protocol/files/pages.ts';
+import { architecture } from '../processors/own-architecture.ts';
+import { vdsoAt } from '../processors/stub-layout.ts';
+import { getWord, setWord } from '../processors/words.ts';
+import { findPatches, type Patch } from './code-patches.ts';
 import { leaveCore } from './cores.ts';
-import { features, findPatches, type Patch } from './cpuid.ts';
 import { firstProcess } from './first-process.ts';
 import { copyThreads, killThreads } from './frozen-processes.ts';
-import { getWord, pathOfDescriptor, setWord } from './own-calls.ts';
+import { pathOfDescriptor } from './own-calls.ts';
 import { RealMemory, type ThreadContext } from './real-memory.ts';
 import { releaseSavedFiles, type SavedFiles, SharedFiles } from './shared-files.ts';
-import { popFrame, pushFrame } from './signal-frames.ts';
-import { elfMachine, vdsoAt } from './stub.ts';
 import { runThread } from './thread-turns.ts';
-import { initialRegisters, places } from './tracee.ts';
 
-const namedPlaces = {
-  stack: places.rsp,
-  threadPointer: places.fs,
-  instruction: places.rip,
-  result: places.rax,
-} as const;
 /** MAP_FIXED and MAP_NORESERVE, with MAP_SHARED, MAP_PRIVATE or also MAP_ANONYMOUS. */
 const mapFlags = { shared: 0x4011, private: 0x4012, zeros: 0x4032 } as const;
-/** AT_HWCAP, AT_SYSINFO_EHDR and AT_MINSIGSTKSZ */
-const auxiliaryVector = [
-  [16, features.edx],
-  [33, vdsoAt],
-  [51, 2048],
-] as const;
+/** With AT_SYSINFO_EHDR. */
+const auxiliaryVector = [...architecture.auxiliaryVector, [33, vdsoAt]] as const;
 
 /** By the paths of real files, which never change. */
 const knownPatches = new Map<string, readonly Patch[]>();
@@ -56,10 +53,10 @@ export class RealProcessor extends SavesItself implements Processor {
   }
 
   get abi() {
-    return x86Abi;
+    return architecture.abi;
   }
   get elfMachine() {
-    return elfMachine;
+    return architecture.elfMachine;
   }
   get auxiliaryVector() {
     return auxiliaryVector;
@@ -80,14 +77,14 @@ export class RealProcessor extends SavesItself implements Processor {
 
   start(id: number): void {
     const { tracee, bytes, vectors } = firstProcess();
-    this.#add(id, new RealMemory(tracee.fork(), bytes), initialRegisters(), vectors);
+    this.#add(id, new RealMemory(tracee.fork(), bytes), architecture.initialRegisters(), vectors);
   }
 
   clone(parentId: number, id: number, sharesMemory: boolean): void {
     const parent = this.#thread(parentId);
     const { memory } = parent;
     memory.saveVectors();
-    const copy = sharesMemory ? memory : new RealMemory(memory.tracee.fork(), memory.touchedBytes());
+    const copy = sharesMemory ? memory : memory.fork(memory.touchedBytes());
     if (copy !== memory) copy.parent = memory;
     this.#add(id, copy, parent.registers.slice(), parent.vectors);
   }
@@ -106,47 +103,49 @@ export class RealProcessor extends SavesItself implements Processor {
     this.#bytesAtMost = Number.POSITIVE_INFINITY;
   }
 
-  run(id: number, clock: ThreadClock) {
+  run(id: number, clock: ThreadClock, chance: Chance) {
     const thread = this.#thread(id);
     const { tracee } = thread.memory;
-    const stop = runThread(thread, clock);
+    const stop = runThread(thread, clock, chance);
     this.#bytesAtMost += pageBytes * (tracee.touchedPages - thread.memory.countedPages);
     thread.memory.countedPages = tracee.touchedPages;
     return stop;
   }
 
-  getRegister(id: number, name: keyof typeof namedPlaces): number {
-    return getWord(this.#thread(id).registers, namedPlaces[name]);
+  getRegister(id: number, name: RegisterName): number {
+    if (name === 'threadPointer') return architecture.getThreadPointer(this.#whole(id));
+    return getWord(this.#thread(id).registers, architecture.places[name]);
   }
 
-  setRegister(id: number, name: keyof typeof namedPlaces, value: number): void {
+  setRegister(id: number, name: RegisterName, value: number): void {
     const thread = this.#thread(id);
-    setWord(thread.registers, namedPlaces[name], value);
+    if (name === 'threadPointer') architecture.setThreadPointer(this.#whole(id), value);
+    else setWord(thread.registers, architecture.places[name], value);
     thread.changed = name === 'result' && thread.changed !== 'all' ? 'result' : 'all';
   }
 
   repeatCall(id: number): void {
-    // `syscall` has two bytes.
-    this.setRegister(id, 'instruction', this.getRegister(id, 'instruction') - 2);
-    this.setRegister(id, 'result', getWord(this.#thread(id).registers, places.call));
+    const thread = this.#thread(id);
+    architecture.repeatCall(thread.registers);
+    thread.changed = 'all';
   }
 
   enterHandler(id: number, frame: SignalFrame): boolean {
-    const thread = this.#thread(id);
-    thread.memory.saveVectors();
-    if (!pushFrame(thread.memory.tracee, thread.registers, thread.vectors, frame)) return false;
-    // The handler begins with the default control words of x87 and SSE.
-    thread.vectors = Buffer.concat([firstProcess().vectors.subarray(0, 32), thread.vectors.subarray(32)]);
-    thread.changed = 'all';
-    return true;
+    const thread = this.#whole(id);
+    return architecture.pushFrame(thread.memory.tracee, thread, frame);
   }
 
   leaveHandler(id: number) {
+    const thread = this.#whole(id);
+    return architecture.popFrame(thread.memory.tracee, thread);
+  }
+
+  /** Returns a thread of which all registers may be read and changed. */
+  #whole(id: number): ThreadContext {
     const thread = this.#thread(id);
     thread.memory.saveVectors();
-    thread.vectors = Buffer.from(thread.vectors);
     thread.changed = 'all';
-    return popFrame(thread.memory.tracee, thread.registers, thread.vectors);
+    return thread;
   }
 
   peek(id: number, at: number, size: number): Buffer {
@@ -154,13 +153,24 @@ export class RealProcessor extends SavesItself implements Processor {
   }
 
   write(id: number, at: number, bytes: Uint8Array): boolean {
-    return this.#thread(id).memory.tracee.write(at, bytes);
+    const { tracee, generated } = this.#thread(id).memory;
+    return (
+      tracee.write(at, bytes) || (generated.giveUp({ start: at, end: at + bytes.length }) && tracee.write(at, bytes))
+    );
   }
 
-  map(id: number, { start, end }: AddressRange, protection: number, backing?: Backing): void {
-    const tracee = this.#changed(id);
+  map(id: number, range: AddressRange, protection: number, backing?: Backing): void {
+    const { start, end } = range;
+    const { tracee, generated } = this.#changed(id, range);
     if (backing === undefined) {
-      tracee.queue(['mmap', start, end - start, protection, mapFlags.zeros, -1]);
+      tracee.queue([
+        'mmap',
+        start,
+        end - start,
+        generated.admit(range, realProtection(protection)),
+        mapFlags.zeros,
+        -1,
+      ]);
       return;
     }
     const { from, offset, isShared } = backing;
@@ -168,40 +178,44 @@ export class RealProcessor extends SavesItself implements Processor {
     // It has no descriptor, so the file gets 0.
     const flags = isShared ? mapFlags.shared : mapFlags.private;
     tracee.queue(
-      ['open', path, isShared ? 2 : 0],
-      ['mmap', start, end - start, protection, flags, 0, offset],
+      ['openat', workingDirectory, path, isShared ? 2 : 0],
+      ['mmap', start, end - start, realProtection(protection), flags, 0, offset],
       ['close', 0],
     );
     if (isShared || !(protection & protections.execute)) return;
-    for (const patch of from === path ? knownPatches.getOrInsertComputed(path, findPatches) : findPatches(path)) {
+    const find = () => findPatches(path, architecture);
+    for (const patch of from === path ? knownPatches.getOrInsertComputed(path, find) : find()) {
       const at = start + patch.offset - offset;
       if (start <= at && at < end) tracee.patch(at, patch.word);
     }
   }
 
   unmap(id: number, { start, end }: AddressRange): void {
-    this.#changed(id).queue(['munmap', start, end - start]);
+    this.#changed(id, { start, end }).tracee.queue(['munmap', start, end - start]);
   }
 
   protect(id: number, { start, end }: AddressRange, protection: number): void {
-    this.#thread(id).memory.tracee.queue(['mprotect', start, end - start, protection]);
+    const { tracee, generated } = this.#thread(id).memory;
+    generated.giveUp({ start, end });
+    tracee.queue(['mprotect', start, end - start, realProtection(protection)]);
   }
 
   discard(id: number, { start, end }: AddressRange): void {
     // MADV_DONTNEED
-    this.#changed(id).queue(['madvise', start, end - start, 4]);
+    this.#changed(id, { start, end }).tracee.queue(['madvise', start, end - start, 4]);
   }
 
   move(id: number, { start, end }: AddressRange, to: number): void {
     // MREMAP_MAYMOVE and MREMAP_FIXED
-    this.#changed(id).queue(['mremap', start, end - start, end - start, 3, to]);
+    this.#changed(id, { start, end }).tracee.queue(['mremap', start, end - start, end - start, 3, to]);
   }
 
-  /** Returns the real process of a thread, which is about to give up pages. */
-  #changed(id: number) {
+  /** Returns the memory of a thread, which is about to give up pages. */
+  #changed(id: number, range: AddressRange): RealMemory {
     const { memory } = this.#thread(id);
     memory.noteShrunk();
-    return memory.tracee;
+    memory.generated.giveUp(range);
+    return memory;
   }
 
   bytesOf(id: number): number {
@@ -242,6 +256,11 @@ export class RealProcessor extends SavesItself implements Processor {
     forgotten.register(restore, release);
     return { restore, release };
   }
+}
+
+/** Only some processors can forbid the reading of memory that a program may write or execute. */
+function realProtection(protection: number): number {
+  return protection === 0 ? 0 : protection | protections.read;
 }
 
 /** Frees the checkpoints that nobody has released. */

@@ -3,64 +3,15 @@
  * is a copy of it, into which Troupe maps the real program. It has a loop that makes system calls for Troupe, and a vDSO.
  */
 
-import { layout } from '../../../kernel/memory/address-space.ts';
 import { elfHeaderBytes, segmentHeaderBytes, segmentTypes } from '../../../kernel/processes/elf-files.ts';
 import { pageBytes } from '../../../protocol/files/pages.ts';
+import { architecture } from '../processors/own-architecture.ts';
+import { sharedAt, sharedBytes, stubAt, vdsoCodeOffset } from '../processors/stub-layout.ts';
+import { hex, ints, words } from '../processors/words.ts';
 
-export const elfMachine = 62;
-const stubAt = layout.end;
-export const vdsoAt = stubAt + pageBytes;
-/** The memory that all traced processes share with Troupe: a page for the clock, then calls, then their texts. */
-export const sharedAt = stubAt + 16 * pageBytes;
-export const sharedBytes = 16 * pageBytes;
-/** The words of the clock's page. After them come the offsets of eight clocks. */
-export const clockWords = { now: 0, limit: 1, step: 2, offsets: 3 } as const;
-
+const { elfMachine, stub } = architecture;
 const codeAt = 0x100;
-
-const hex = (...lines: string[]) => Buffer.from(lines.join('').replaceAll(' ', ''), 'hex');
-const words = (...values: number[]) => Buffer.from(BigInt64Array.from(values, BigInt).buffer);
-const ints = (...values: number[]) => Buffer.from(Int32Array.from(values).buffer);
-
-const start = hex(
-  'b865000000 31ff 0f05', //       ptrace(PTRACE_TRACEME)
-  '4889c7 4885c0 7407', //         if that has failed:
-  'b83c000000 0f05', //              exit
-  'cc', //                         int3
-);
-/** `rbx` points to calls of eight words each: the number, six arguments, and the result. A negative number ends them. */
-const calls = hex(
-  '488b03 4885c0 7824', //                                       load the number, or go to the end
-  '488b7b08 488b7310 488b5318 4c8b5320 4c8b4328 4c8b4b30', //    load the arguments
-  '0f05',
-);
-const afterCall = hex(
-  '48894338 4883c340 ebd4', //     store the result, and go on with the next call
-  'cc', //                         int3
-);
-export const callsAt = stubAt + codeAt + start.length;
-
-const vdsoFunctions = {
-  __vdso_clock_gettime: hex(
-    '83ff07 773f b8f3000000 0fa3f8 7335', //      for a clock of CPU time, or above 7, make the call
-    `49b8 ${words(sharedAt).toString('hex')}`,
-    '498b00 49034010 493b4008 731e', //           add a step to the time; at the limit, make the call
-    '498900 89ff 490344f818', //                  store the time, and add the clock's offset
-    '31d2 b900ca9a3b 48f7f1', //                  divide by 10^9
-    '488906 48895608 31c0 c3', //                 fill the timespec
-    'b8e4000000 0f05 c3', //                      the call
-  ),
-  __vdso_gettimeofday: hex(
-    '4885f6 7404 48832600', //                                the time zone is 0
-    '4885ff 741c 4889fe 31ff e89cffffff', //                  clock_gettime(0, rdi)
-    '488b4608 31d2 b9e8030000 48f7f1 48894608 31c0 c3', //    divide its ns by 1000
-  ),
-  __vdso_time: hex(
-    '57 50 50 4889e6 31ff e87affffff', //         clock_gettime(0, rsp)
-    '58 59 5f 4885ff 7403 488907 c3', //          return its seconds, and store them if rdi is set
-  ),
-  __vdso_getcpu: hex('31c0 4885ff 7402 8907 4885f6 7402 8906 c3'), //    the core and the node are 0
-};
+export const callsAt = stubAt + codeAt + stub.start.length;
 
 type Segment = readonly [type: number, flags: number, offset: number, address: number, stored: number, size: number];
 
@@ -86,12 +37,12 @@ function vdso(): Buffer {
     symbols: 0x300,
     names: 0x400,
     versions: 0x500,
-    code: 0x600,
+    code: vdsoCodeOffset,
     end: 0x700,
   };
-  const functions = Object.entries(vdsoFunctions);
-  const names = `\0${Object.keys(vdsoFunctions).join('\0')}\0`;
-  const code = Buffer.concat(Object.values(vdsoFunctions));
+  const functions = Object.entries(stub.vdso);
+  const names = `\0${Object.keys(stub.vdso).join('\0')}\0`;
+  const code = Buffer.concat(Object.values(stub.vdso));
   const symbolBytes = 24;
   const symbols = functions.flatMap(([name, bytes]) => [
     // A global function in the first section.
@@ -136,25 +87,25 @@ export function stubFile(): Buffer {
     // PT_GNU_STACK, without which all readable memory would be executable.
     [0x6474_e551, 6, 0, 0, 0, 0],
   ]);
-  return Buffer.concat([Buffer.concat([head, start, calls, afterCall], pageBytes), vdso()], size);
+  return Buffer.concat([Buffer.concat([head, stub.start, stub.call, stub.afterCall], pageBytes), vdso()], size);
 }
 
 /**
- * Returns a seccomp filter that fails every call but those of the stub. Tracing already keeps a program's calls from the
- * real kernel, apart from those through the old page `vsyscall`.
+ * Returns a seccomp filter that answers every call but those of the stub with SIGSYS. That goes before the errors of
+ * Docker's filter. Where `PTRACE_SYSEMU` is used, only calls through the old page `vsyscall` get this far.
  */
 export function seccompFilter(): Buffer {
-  const place = callsAt + calls.length;
+  const place = callsAt + stub.call.length;
   const load = (offset: number) => ints(0x20, offset);
   const unlessEqual = (value: number, skipped: number) => ints(0x15 | (skipped << 24), value);
   const give = (action: number) => ints(0x06, action);
-  const [allow, failWithEnosys] = [0x7fff_0000, 0x5_0026].map(give) as [Buffer, Buffer];
+  const [allow, signal] = [0x7fff_0000, 0x3_0000].map(give) as [Buffer, Buffer];
   return Buffer.concat([
     load(12),
     unlessEqual(Math.floor(place / 2 ** 32), 3),
     load(8),
     unlessEqual(place, 1),
     allow,
-    failWithEnosys,
+    signal,
   ]);
 }

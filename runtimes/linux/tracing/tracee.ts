@@ -5,38 +5,16 @@
 
 import { readFileSync } from 'node:fs';
 import { pageBytes } from '../../../protocol/files/pages.ts';
-import { FixedMemory, getWord, lastError, numberOf, ownCall, setWord } from './own-calls.ts';
-import { callsAt, sharedAt } from './stub.ts';
+import { architecture } from '../processors/own-architecture.ts';
+import { sharedAt } from '../processors/stub-layout.ts';
+import { getWord, setWord } from '../processors/words.ts';
+import { FixedMemory, lastError, numberOf, ownCall } from './own-calls.ts';
+import { callsAt } from './stub.ts';
 
-/** The places in `user_regs_struct`. */
-export const places = {
-  r15: 0,
-  r14: 1,
-  r13: 2,
-  r12: 3,
-  rbp: 4,
-  rbx: 5,
-  r11: 6,
-  r10: 7,
-  r9: 8,
-  r8: 9,
-  rax: 10,
-  rcx: 11,
-  rdx: 12,
-  rsi: 13,
-  rdi: 14,
-  call: 15,
-  rip: 16,
-  cs: 17,
-  flags: 18,
-  rsp: 19,
-  ss: 20,
-  fs: 21,
-} as const;
-export const registerCount = 27;
+const { places, usesSysemu, vectorSets } = architecture;
 
-/** Why it has stopped, if not for another signal. The tick is SIGVTALRM, which the program never sees. */
-export const stops = { call: 0x85, trap: 5, tick: 26 } as const;
+/** Why it has stopped, if not for another signal. The filter sends SIGSYS, and the tick is SIGVTALRM. */
+export const stops = { call: usesSysemu ? 0x85 : 31, filtered: 31, trap: 5, tick: 26 } as const;
 /** The CPU time between two ticks. */
 export const tickMs = 25;
 
@@ -48,8 +26,6 @@ const requests = {
   pokeUser: 6,
   resume: 7,
   step: 9,
-  getRegisters: 12,
-  setRegisters: 13,
   emulate: 31,
   setOptions: 0x4200,
   getSignal: 0x4202,
@@ -58,18 +34,19 @@ const requests = {
 } as const;
 /** Marks the stops at calls, traces forks, and kills the process if Troupe dies. */
 const options = 0x1 | 0x2 | 0x10_0000;
-/** NT_X86_XSTATE */
-const vectorSet = 0x202;
+/** NT_PRSTATUS */
+const generalSet = 1;
 /** __WALL */
 const anyChild = 0x4000_0000;
 const [ptrace, wait4, readMemory, writeMemory] = ['ptrace', 'wait4', 'process_vm_readv', 'process_vm_writev'].map(
   numberOf,
 ) as [number, number, number, number];
 
-const registers = new FixedMemory(8 * registerCount);
-/** A status, two `iovec`, and `struct rusage`, by their words. */
+const stubRegisters = architecture.initialRegisters();
+const registers = new FixedMemory(stubRegisters.byteLength);
+/** A status, three `iovec`, and `struct rusage`, by their words. */
 const small = new FixedMemory(256);
-const smallWords = { status: 0, local: 1, remote: 3, usage: 5, faults: 13 } as const;
+const smallWords = { status: 0, local: 1, remote: 3, registers: 5, usage: 7, faults: 15 } as const;
 const smallAt = (word: keyof typeof smallWords) => small.address + 8 * smallWords[word];
 const transfer = new FixedMemory(2 ** 20);
 
@@ -77,6 +54,10 @@ const transfer = new FixedMemory(2 ** 20);
 const listAt = pageBytes;
 const textsAt = 3 * pageBytes;
 const queuedMax = 48;
+
+setWord(stubRegisters, places.instruction, callsAt);
+setWord(stubRegisters, places.list, sharedAt + listAt);
+setVector('registers', registers.address, registers.bytes.length);
 
 export class Tracee {
   readonly pid: number;
@@ -113,7 +94,11 @@ export class Tracee {
   }
 
   flush(): void {
-    if (this.#queued.length === 0) return;
+    if (this.#queued.length > 0) this.#makeQueuedCalls();
+    if (this.#patches.length > 0) for (const [at, word] of this.#patches.splice(0)) pokeText(this.pid, at, word);
+  }
+
+  #makeQueuedCalls(): void {
     const calls = this.#queued;
     this.#queued = [];
     const results = this.call(calls);
@@ -122,7 +107,6 @@ export class Tracee {
       throw new Error(
         `this machine refuses ${calls[failed]?.join(' ')} to a Linux program (error ${-(results[failed] ?? 0)})`,
       );
-    for (const [at, word] of this.#patches.splice(0)) pokeText(this.pid, at, word);
   }
 
   /** Makes calls in it, and returns their results. With `isFirst`, it does not have the shared memory yet. */
@@ -142,8 +126,7 @@ export class Tracee {
     }
     setWord(ints, wordOf(calls.length), -1);
     if (isFirst) this.write(sharedAt, bytes);
-    stubRegisters(registers.ints);
-    ownCall(ptrace, requests.setRegisters, this.pid, 0, registers.address);
+    this.setRegisters(stubRegisters);
     this.holder = undefined;
     while (this.#go(requests.resume) !== stops.trap);
     return calls.map((_, i) => getWord(ints, wordOf(i) + 7));
@@ -171,7 +154,7 @@ export class Tracee {
 
   /** Lets the program run to its next system call or signal, which is not delivered. */
   run(): number {
-    return this.#go(requests.emulate);
+    return this.#go(usesSysemu ? requests.emulate : requests.resume);
   }
 
   /** Lets it execute one instruction, which must be no system call, and gets its registers. Returns false if that faults. */
@@ -203,32 +186,40 @@ export class Tracee {
   }
 
   getRegisters(into: Int32Array): void {
-    ownCall(ptrace, requests.getRegisters, this.pid, 0, registers.address);
+    ownCall(ptrace, requests.getSet, this.pid, generalSet, smallAt('registers'));
     into.set(registers.ints);
   }
 
   setRegisters(values: Int32Array): void {
     registers.ints.set(values);
-    // Otherwise the real kernel might take a result for the request to restart a call.
-    setWord(registers.ints, places.call, -1);
-    ownCall(ptrace, requests.setRegisters, this.pid, 0, registers.address);
+    architecture.beforeLoading(registers.ints);
+    ownCall(ptrace, requests.setSet, this.pid, generalSet, smallAt('registers'));
   }
 
-  setResult(value: number): void {
-    ownCall(ptrace, requests.pokeUser, this.pid, 8 * places.rax, value);
+  /** As `setRegisters`, if it lacks only the result of its call. Only x86-64, which has both requests, can set one alone. */
+  setResult(values: Int32Array): void {
+    if (usesSysemu) ownCall(ptrace, requests.pokeUser, this.pid, 8 * places.result, getWord(values, places.result));
+    else this.setRegisters(values);
   }
 
-  /** The registers of `xsave`, in its standard layout. */
   getVectors(): Buffer {
-    this.#setVector('local', transfer.address, transfer.bytes.length);
-    if (ownCall(ptrace, requests.getSet, this.pid, vectorSet, smallAt('local')) < 0)
-      throw new Error('this processor has no xsave');
-    return Buffer.from(transfer.bytes.subarray(0, getWord(small.ints, smallWords.local + 1)));
+    return Buffer.from(transfer.bytes.subarray(0, this.#moveVectors(requests.getSet)));
   }
 
   setVectors(bytes: Buffer): void {
-    this.#setVector('local', transfer.address, bytes.copy(transfer.bytes));
-    ownCall(ptrace, requests.setSet, this.pid, vectorSet, smallAt('local'));
+    bytes.copy(transfer.bytes);
+    this.#moveVectors(requests.setSet);
+  }
+
+  /** Returns the size of all sets, each of which the real kernel cuts to its own. */
+  #moveVectors(request: number): number {
+    let size = 0;
+    for (const [kind, bytesMax] of vectorSets) {
+      setVector('local', transfer.address + size, bytesMax);
+      ownCall(ptrace, request, this.pid, kind, smallAt('local'));
+      size += getWord(small.ints, smallWords.local + 1);
+    }
+    return size;
   }
 
   /** Returns the code and the halves of the address of the signal for which it has stopped. */
@@ -257,14 +248,9 @@ export class Tracee {
   }
 
   #move(call: number, at: number, size: number): number {
-    this.#setVector('local', transfer.address, size);
-    this.#setVector('remote', at, size);
+    setVector('local', transfer.address, size);
+    setVector('remote', at, size);
     return ownCall(call, this.pid, smallAt('local'), 1, smallAt('remote'), 1);
-  }
-
-  #setVector(name: 'local' | 'remote', at: number, size: number): void {
-    setWord(small.ints, smallWords[name], at);
-    setWord(small.ints, smallWords[name] + 1, size);
   }
 
   /** Returns how much private memory it has touched. The counters of `/proc/PID/status` are quicker, but not exact. */
@@ -275,22 +261,9 @@ export class Tracee {
   }
 }
 
-/** Returns the registers with which any program begins. */
-export function initialRegisters(): Int32Array {
-  const values = new Int32Array(2 * registerCount);
-  setWord(values, places.cs, 0x33);
-  setWord(values, places.ss, 0x2b);
-  setWord(values, places.flags, 0x202);
-  return values;
-}
-
-const firstRegisters = initialRegisters();
-
-function stubRegisters(into: Int32Array): void {
-  into.set(firstRegisters);
-  setWord(into, places.rip, callsAt);
-  setWord(into, places.rbx, sharedAt + listAt);
-  setWord(into, places.call, -1);
+function setVector(name: 'local' | 'remote' | 'registers', at: number, size: number): void {
+  setWord(small.ints, smallWords[name], at);
+  setWord(small.ints, smallWords[name] + 1, size);
 }
 
 /** A double cannot hold all 64 bits, and koffi takes a bigint too. */

@@ -1,6 +1,7 @@
 /** Writes archives of images for tests, as `docker save` and skopeo do. */
 
 import { createSync, WriteEntry, type WriteEntryData } from 'tar';
+import { ownPlatform } from '../archive-index.ts';
 import { digestOfBytes } from '../chunks.ts';
 import type { ImageConfig } from '../stored-image.ts';
 
@@ -16,6 +17,10 @@ export interface TestImage {
   readonly architecture?: string;
 }
 
+/** As images name them. */
+export const ownArchitecture = ownPlatform.replace('linux/', '');
+export const otherArchitecture = ownArchitecture === 'amd64' ? 'arm64' : 'amd64';
+
 export function tarOf(content: TarContent): Buffer {
   const entries = Object.entries(content).map(([path, value]) => {
     const isBody = typeof value === 'string' || value instanceof Uint8Array;
@@ -26,7 +31,7 @@ export function tarOf(content: TarContent): Buffer {
   return Buffer.concat([...createSync({ preservePaths: true }, entries)]);
 }
 
-function configOf({ layers, config = {}, architecture = 'amd64' }: TestImage): string {
+function configOf({ layers, config = {}, architecture = ownArchitecture }: TestImage): string {
   const rootfs = { type: 'layers', diff_ids: layers.map(digestOfBytes) };
   return JSON.stringify({ os: 'linux', architecture, config, rootfs });
 }

@@ -1,0 +1,43 @@
+/** The changes that the code of a file gets when it is mapped, so that it sees the fixed processor. */
+
+import { readFileSync } from 'node:fs';
+import { protections } from '../../../kernel/memory/address-space.ts';
+import { type ElfFile, parseElf, segmentTypes } from '../../../kernel/processes/elf-files.ts';
+import type { Architecture } from '../processors/architecture.ts';
+
+/** The eight bytes that a place in a file gets. */
+export interface Patch {
+  readonly offset: number;
+  readonly word: Buffer;
+}
+
+const sectionHeaderBytes = 64;
+/** SHF_EXECINSTR */
+const hasInstructions = 4;
+
+export function findPatches(path: string, architecture: Architecture): readonly Patch[] {
+  const file = readFileSync(path);
+  const elf = parseElf((at, size) => file.subarray(at, at + size));
+  if (elf?.machine !== architecture.elfMachine) return [];
+  const changed = codeOf(file, elf).flatMap((part) => architecture.replaceInstructions({ file, elf, ...part }));
+  return patchesOf(file, changed);
+}
+
+/** Returns the words in which code has been changed at these places. */
+export function patchesOf(file: Buffer, changed: readonly number[]): Patch[] {
+  const offsets = new Set(changed.map((at) => at - (at % 8)).sort((a, b) => a - b));
+  return [...offsets].map((offset) => ({ offset, word: Buffer.concat([file.subarray(offset, offset + 8)], 8) }));
+}
+
+/** Returns the parts of a file that have code. An executable segment may have constants too, so sections are better. */
+function codeOf(file: Buffer, { segments }: ElfFile): { start: number; end: number }[] {
+  const number = (at: number) => Number(file.readBigUInt64LE(at));
+  const partAt = (start: number, size: number) => ({ start, end: Math.min(start + size, file.length) });
+  const sections = Array.from({ length: file.readUInt16LE(60) }, (_, i) => number(40) + i * sectionHeaderBytes)
+    .filter((at) => at + sectionHeaderBytes <= file.length && number(at + 8) & hasInstructions)
+    .map((at) => partAt(number(at + 24), number(at + 32)));
+  if (sections.length > 0) return sections;
+  return segments
+    .filter(({ type, protection }) => type === segmentTypes.load && protection & protections.execute)
+    .map(({ offset, storedBytes }) => partAt(offset, storedBytes));
+}

@@ -108,7 +108,9 @@ const programs = [
       '--eval',
       "import('./test/linux/images/has-images.ts').then((m) => process.exit(+!m.canTrace))",
     ],
-    from: 'that needs Linux on x86-64, and the right to use ptrace',
+    from: 'docs/reference/linux.md says what that needs',
+    files: ['test/linux/fixed-machine/*.test.ts'],
+    isForFirstTier: true,
   },
   {
     needs: 'set of servers for real images',
@@ -121,9 +123,9 @@ const programs = [
 ];
 
 /** Finds missing programs, reports them, and returns the options that exclude the test files that need them. */
-function withoutAbsent() {
+function withoutAbsent(wanted = programs) {
   const left = new Set();
-  for (const { needs, asks, from, files = [] } of programs) {
+  for (const { needs, asks, from, files = [] } of wanted) {
     const [program, ...words] = asks;
     if (spawnSync(program, words).status === 0) continue;
     const told = files.length > 0 ? `Not run: ${files.join(', ')}` : 'Tests that need it skip themselves';
@@ -250,7 +252,7 @@ const tiers = {
       checkTypes('tsconfig.json').then((passed) => count('types', passed)),
       checkTypes('tsconfig.page.json').then((passed) => count('types of the page', passed)),
     ]),
-  unit: () => runTests(['--project=unit']),
+  unit: () => runTests(['--project=unit', ...withoutAbsent(programs.filter((one) => one.isForFirstTier))]),
   stories: () => runLongTier('stories'),
   live: () => runLongTier('live', ...withoutAbsent()),
   soak: runSoak,

@@ -57,6 +57,7 @@ export const command = defineCommand({
       const lines = describeDivergence(error, run);
       if (lines === undefined) throw error;
       for (const line of lines) printLine(line);
+      if (!args.twice && run.header.cluster.addons?.some(({ linux }) => linux)) printLine(otherProcessors);
       if (recording !== undefined && !isOwnTrace(run.header))
         printLine(`wrote ${recording.path}: ${recordOtherRun(run, recording)}`);
       printLine('ANOTHER RUN');
@@ -64,6 +65,9 @@ export const command = defineCommand({
     }
   },
 });
+
+const otherProcessors =
+  'on another processor, a Linux program can differ if it shows uninitialized memory or approximate arithmetic, or computes for long without a system call';
 
 function printIntroduction({ path, header, isComplete }: RecordedRun): void {
   const { seed, epochMs, cluster, level } = header;

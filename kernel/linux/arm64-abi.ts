@@ -1,7 +1,7 @@
 /** The numbers and structures of Linux on arm64, most of which are the generic ones. */
 
 import type { Abi } from './abi.ts';
-import { genericAbi } from './generic-abi.ts';
+import { genericAbi, genericNameOf } from './generic-abi.ts';
 
 /** O_DIRECT and O_LARGEFILE have changed places with O_DIRECTORY and O_NOFOLLOW. */
 const swappedFlags = { lower: 0xc000, upper: 0x3_0000 } as const;
@@ -16,5 +16,5 @@ export const arm64Abi: Abi = {
     const { lower, upper } = swappedFlags;
     return (flags & ~(lower | upper)) | ((flags & lower) << 2) | ((flags & upper) >> 2);
   },
-  nameOf: (number) => (ownCalls.first <= number && number <= ownCalls.last ? undefined : genericAbi.nameOf(number)),
+  nameOf: (number) => (ownCalls.first <= number && number <= ownCalls.last ? undefined : genericNameOf(number)),
 };

@@ -43,6 +43,12 @@ export function sharedNameOf(number: number): string | undefined {
   return sharedNames[number - sharedFrom];
 }
 
+/** Returns the name of a call, or undefined if Linux has no such call. */
+export function genericNameOf(number: number): string | undefined {
+  const name = firstNames[number] ?? sharedNameOf(number);
+  return name === '-' ? undefined : name;
+}
+
 export const genericAbi: Abi = {
   // Whatever a program is built for, the nodes are what most real ones are.
   machine: 'x86_64',
@@ -53,8 +59,8 @@ export const genericAbi: Abi = {
   clonesWithPointerFirst: true,
   swapOpenFlags: (flags) => flags,
   nameOf(number) {
-    const name = firstNames[number] ?? sharedNameOf(number) ?? '-';
-    if (name === 'riscv_hwprobe') return undefined;
-    return name === '-' ? `number ${number}` : name;
+    // A program may use a number of x86-64, so the run names one that is unknown.
+    const name = genericNameOf(number) ?? `number ${number}`;
+    return name === 'riscv_hwprobe' ? undefined : name;
   },
 };

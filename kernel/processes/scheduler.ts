@@ -152,7 +152,7 @@ function runOwnCode(k: ProcessKernel, supervisor: Supervisor, thread: Thread): T
   for (; stop.is === 'busy'; stop = processor.run(id, clock, k.host)) {
     thread.busyMs += stop.cpuMs;
     if (!supervisor.onStop()) return undefined;
-    if (thread.busyMs >= loopMsMax) return void endLoop(k, supervisor, thread);
+    if (thread.busyMs >= loopMsMax) return void endLoop(k, supervisor, thread, 'computed on this machine');
     if (!supervisor.onBusy(thread)) return undefined;
   }
   if (!supervisor.onStop()) return undefined;
@@ -171,14 +171,14 @@ function runOwnCode(k: ProcessKernel, supervisor: Supervisor, thread: Thread): T
 /** Lets time pass for a thread that spins, ever more of it, so that the others can end its loop. */
 function holdSpinning(k: ProcessKernel, supervisor: Supervisor, thread: Thread): true {
   const holdMs = Math.max(spinMsMin, thread.spunMs / 4);
-  if (thread.spunMs >= loopMsMax) endLoop(k, supervisor, thread);
+  if (thread.spunMs >= loopMsMax) endLoop(k, supervisor, thread, 'spun');
   else k.host.wakeAt(k.host.monotonic() + holdMs, thread.id);
   thread.spunMs += holdMs;
   return true;
 }
 
-function endLoop({ table }: ProcessKernel, supervisor: Supervisor, { process }: Thread): void {
-  supervisor.onEndless(process, `a thread has run for ${loopMsMax / 1000} s without a system call`);
+function endLoop({ table }: ProcessKernel, supervisor: Supervisor, { process }: Thread, how: string): void {
+  supervisor.onEndless(process, `a thread has ${how} for ${loopMsMax / 1000} s without a system call`);
   table.doomed.set(process, kernelSignal(signals.kill));
 }
 

@@ -93,6 +93,7 @@ function initialLinuxState(process: LinuxProcess, { files }: LinuxImage): LinuxS
     commands: new Map(),
     commandCount: 0,
     usedBytes: 0,
+    mayExceedLimit: false,
     measuredMs: 0,
     savedMs: 0,
     lastWords: '',

@@ -105,7 +105,17 @@ describe.skipIf(!hasImages)('a container with real programs', { timeout: 120_000
   test('does not pay for memory that it has only reserved, or that a child shares', () => {
     using pods = new LinuxPods();
     const script = 'import mmap, os; room = mmap.mmap(-1, 2**33); kept = b"x" * 30_000_000; os.fork() and os.wait()';
-    expect(pods.run(python(script), limitedTo('50Mi')).code).toBe(0);
+    expect([pods.run(python(script), limitedTo('50Mi')).code, pods.omissions]).toEqual([0, []]);
+  });
+
+  test.each([
+    ['50Mi', [expect.stringContaining('main may run out of memory on a real node')]],
+    ['80Mi', []],
+  ])('says whether the copies of a lasting fork could exceed %s', (limit, omissions) => {
+    using pods = new LinuxPods();
+    const script =
+      'import os; kept = b"x" * 30_000_000; os.wait() if os.fork() else [os.getppid() for _ in range(200)]';
+    expect([pods.run(python(script), limitedTo(limit)).code, pods.omissions]).toEqual([0, omissions]);
   });
 
   test.each([

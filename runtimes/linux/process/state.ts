@@ -39,6 +39,8 @@ export interface LinuxState extends RelayingState, ContainerKernelState {
   /** What its processes had touched when that was last measured, and when that was. */
   usedBytes: number;
   measuredMs: number;
+  /** Whether the run has said that the pages which forks copy could take it above its limit. */
+  mayExceedLimit: boolean;
   /** When its mapped files were last written back. */
   savedMs: number;
   /** The end of what it has written to its log, where a program says why it aborts. */

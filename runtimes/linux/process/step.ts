@@ -13,6 +13,7 @@ import { runThreads, type Supervisor } from '../../../kernel/processes/scheduler
 import { sendSignal } from '../../../kernel/processes/signals.ts';
 import { nameOfSignal, origins, parseSignal, type SignalInfo, signals } from '../../../kernel/signal-queues.ts';
 import { readNow, writeNow } from '../../../kernel/transfers.ts';
+import { reportOmission } from '../../../protocol/assumptions.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
 import type { Frame } from '../../process/network/frames.ts';
 import { deliverRelayed } from '../../process/network/relaying-host.ts';
@@ -142,9 +143,17 @@ export class LinuxStep implements Supervisor {
   }
 
   onStop(): boolean {
-    if (!this.#state.memory.usesMoreThan(this.#roomBytes)) return true;
-    this.#exit = [killedCode, 'OOMKilled'];
-    return false;
+    const state = this.#state;
+    const { memory } = state;
+    if (!memory.usesMoreThan(this.#roomBytes - (state.mayExceedLimit ? 0 : memory.copiableBytes()))) return true;
+    if (memory.usesMoreThan(this.#roomBytes)) {
+      this.#exit = [killedCode, 'OOMKilled'];
+      return false;
+    }
+    state.mayExceedLimit = true;
+    const text = `the container ${this.#process.input.config.name} may run out of memory on a real node, since the pages that its processes copy after a fork are not counted`;
+    reportOmission(this.#process.actor, { name: 'memory', subject: 'fork', text });
+    return true;
   }
 
   onCall(): boolean {

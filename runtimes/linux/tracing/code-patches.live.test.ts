@@ -36,14 +36,18 @@ const cases = [
 describe.each(cases)('for $architecture.name', ({ architecture, tools, revealing, changedOf, code, count }) => {
   const hasJudge = spawnSync(`${tools}-objdump`, ['--version']).status === 0;
   const offsetsOf = (file: string) => findPatches(file, architecture).map(({ offset }) => offset);
-  /** The code of a library has its offset as its address. */
+  const isFound = (line: string) => new RegExp(revealing).test(line) && !line.includes('<');
+  const isInvalid = (line: string) => line.includes('(bad)');
+  /** The code of a library has its offset as its address. What follows soon after an invalid instruction is a table. */
   const judge = (file: string) => {
-    const command = `${tools}-objdump --disassemble "$0" | grep -E "$1" | grep -v '<' || true`;
+    const command = `${tools}-objdump --disassemble "$0" | grep -B 30 -E "$1" || true`;
     const lines = execFileSync('sh', ['-c', command, file, revealing], { encoding: 'utf8' }).split('\n');
-    const places = lines.filter(Boolean).map((line) => {
-      const [address = '', bytes = ''] = line.split('\t');
-      return Number.parseInt(address, 16) + changedOf(bytes.split(' '));
-    });
+    const places = lines
+      .filter((line, i) => isFound(line) && !lines.slice(Math.max(0, i - 30), i).some(isInvalid))
+      .map((line) => {
+        const [address = '', bytes = ''] = line.split('\t');
+        return Number.parseInt(address, 16) + changedOf(bytes.split(' '));
+      });
     return [...new Set(places.map((at) => at - (at % 8)))];
   };
 
@@ -60,6 +64,6 @@ describe.each(cases)('for $architecture.name', ({ architecture, tools, revealing
     execFileSync(`${tools}-ld`, ['-shared', '--eh-frame-hdr', 'a.o'], { cwd: folder });
     const file = join(folder, 'a.out');
     expect(offsetsOf(file)).toHaveLength(count);
-    expect(offsetsOf(file)).toEqual(judge(file).slice(0, count));
+    expect(offsetsOf(file)).toEqual(judge(file));
   });
 });

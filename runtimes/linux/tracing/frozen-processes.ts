@@ -10,7 +10,7 @@ export function copyThreads(threads: Threads): Threads {
   for (const { memory } of threads.values())
     copies.getOrInsertComputed(memory, () => {
       memory.saveVectors();
-      return memory.fork(memory.inheritedBytes);
+      return Object.assign(memory.fork(memory.inheritedBytes), { stopCount: memory.stopCount });
     });
   for (const [memory, copy] of copies) copy.parent = copies.get(memory?.parent);
   const copyOf = (thread: ThreadContext) => ({

@@ -20,6 +20,8 @@ export class RealMemory {
   readonly tracee: Tracee;
   readonly generated: GeneratedCode;
   threadCount = 0;
+  /** How often its threads have stopped, apart from ticks. */
+  stopCount = 0;
   /** How many of its touched pages its container knows of. */
   countedPages = 0;
   /** What it has got from its parent in a fork. Those pages count for the parent, as long as that has its memory. */

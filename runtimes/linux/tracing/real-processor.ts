@@ -29,6 +29,9 @@ const mapFlags = { shared: 0x4011, private: 0x4012, zeros: 0x4032 } as const;
 /** With AT_SYSINFO_EHDR. */
 const auxiliaryVector = [...architecture.auxiliaryVector, [33, vdsoAt]] as const;
 
+/** A fork that has stopped so often is not just on its way to `execve`. */
+const lastingStops = 128;
+
 /** By the paths of real files, which never change. */
 const knownPatches = new Map<string, readonly Patch[]>();
 
@@ -43,6 +46,8 @@ export class RealProcessor extends SavesItself implements Processor {
   });
   /** What it has used at the last measurement, and every page that may have been added since. */
   #bytesAtMost = Number.POSITIVE_INFINITY;
+  /** Undefined once a lasting fork has come or gone. */
+  #copiableBytes: number | undefined;
   #isLive = false;
 
   get isLive() {
@@ -95,6 +100,7 @@ export class RealProcessor extends SavesItself implements Processor {
     if (--memory.threadCount > 0) return;
     memory.tracee.kill();
     this.#memories.delete(memory);
+    this.#copiableBytes = undefined;
     const [heir, ...others] = this.#memories.values().filter(({ parent }) => parent === memory);
     if (heir === undefined) return;
     for (const other of others) other.parent = heir;
@@ -109,6 +115,7 @@ export class RealProcessor extends SavesItself implements Processor {
     const stop = runThread(thread, clock, chance);
     this.#bytesAtMost += pageBytes * (tracee.touchedPages - thread.memory.countedPages);
     thread.memory.countedPages = tracee.touchedPages;
+    if (stop.is !== 'busy' && ++thread.memory.stopCount === lastingStops) this.#copiableBytes = undefined;
     return stop;
   }
 
@@ -234,11 +241,21 @@ export class RealProcessor extends SavesItself implements Processor {
     return this.#bytesAtMost + this.#shared.writtenBytes > bytes && this.usedBytes() > bytes;
   }
 
+  /** Returns what lasting forks have got from their parents. Any of those pages may have been copied, which is not counted. */
+  copiableBytes(): number {
+    this.#copiableBytes ??= this.#memories
+      .values()
+      .filter(({ parent, stopCount }) => parent !== undefined && stopCount >= lastingStops)
+      .reduce((sum, { inheritedBytes }) => sum + inheritedBytes, 0);
+    return this.#copiableBytes;
+  }
+
   /** Kills all processes at once, as a power cut does. */
   release(): void {
     for (const { tracee } of this.#memories) tracee.kill();
     this.#memories.clear();
     this.#threads.clear();
+    this.#copiableBytes = undefined;
     this.#shared.release();
     leaveCore();
   }

@@ -171,6 +171,16 @@ describe.skipIf(!hasImages)('a container with real programs', { timeout: 120_000
     expect(pods.run(python('import time; end = time.time() + 3\nwhile time.time() < end: pass')).code).toBe(0);
   });
 
+  test('lets a spinning thread go on once its lock is free, also while another one keeps making calls', () => {
+    using pods = new LinuxPods();
+    const script = `import ctypes, threading, time
+c = ctypes.CDLL(None); lock = ctypes.byref(ctypes.c_int()); c.pthread_spin_init(lock, 0); c.pthread_spin_lock(lock)
+spinner = threading.Thread(target=c.pthread_spin_lock, args=[lock], daemon=True); spinner.start()
+for i in range(2000): time.sleep(1e-5); i == 500 and c.pthread_spin_unlock(lock)
+print(spinner.is_alive())`;
+    expect(pods.run(python(script)).log).toEqual(['False']);
+  });
+
   test.each(['while True: pass', 'for count in range(10**18): pass'])('ends and names the loop "%s"', (loop) => {
     using pods = new LinuxPods();
     expect(pods.run(python(loop)).code).toBe(137);

@@ -44,6 +44,7 @@ export function runThread(thread: ThreadContext, clock: ThreadClock, chance: Cha
 function spins(thread: ThreadContext): boolean {
   const { memory, registers, tickCount = 0, wasSpinning } = thread;
   if (!wasSpinning && (tickCount < 2 || !Number.isInteger(Math.log2(tickCount)))) return false;
+  memory.tracee.leaveCall();
   memory.load(thread);
   return stopsInSpin(memory.tracee, registers, wasSpinning ? roundMax : Math.min(roundMax, 64 * tickCount));
 }

@@ -68,6 +68,7 @@ export class Tracee {
   core = -1;
   readonly #shared: FixedMemory;
   #faults = 0;
+  #lastStop: number | undefined;
   /** The calls and the changes of code that wait until it runs, or until its memory is used. */
   #queued: RealCall[] = [];
   #patches: (readonly [at: number, word: Buffer])[] = [];
@@ -157,6 +158,11 @@ export class Tracee {
     return this.#go(usesSysemu ? requests.emulate : requests.resume);
   }
 
+  /** Gets it out of the call at which it has stopped, which a step would only end. It loses its general registers. */
+  leaveCall(): void {
+    if (this.#lastStop === stops.call) this.call([]);
+  }
+
   /** Lets it execute one instruction, which must be no system call, and gets its registers. Returns false if that faults. */
   step(into: Int32Array): boolean {
     let stop = this.#go(requests.step);
@@ -168,6 +174,7 @@ export class Tracee {
   #go(request: number): number {
     ownCall(ptrace, request, this.pid);
     const stop = this.#wait();
+    this.#lastStop = stop;
     if (stop === undefined)
       throw new Error('the real process of a Linux program was killed from outside, perhaps for lack of memory');
     return stop;

@@ -4,9 +4,10 @@ import { ftruncateSync, writeSync } from 'node:fs';
 import { workingDirectory } from '../../../kernel/kernel.ts';
 import { architecture } from '../processors/own-architecture.ts';
 import { sharedAt, sharedBytes, stubAt } from '../processors/stub-layout.ts';
+import { copiesByStub, type RealCall, stubDescriptors } from './copies.ts';
 import { FixedMemory, numberOf, openMemoryFile, ownCall, pathOfDescriptor, spawn } from './own-calls.ts';
 import { seccompFilter, stubFile } from './stub.ts';
-import { type RealCall, Tracee } from './tracee.ts';
+import { Tracee } from './tracee.ts';
 
 export interface FirstProcess {
   readonly tracee: Tracee;
@@ -46,8 +47,7 @@ function launch(): FirstProcess {
     ['close_range', 0, 2 ** 31],
     // The shared memory takes the place of a copy that has the same calls, so the stub goes on with them.
     ['openat', workingDirectory, pathOfDescriptor(file), 2],
-    ['mmap', sharedAt, sharedBytes, 3, 0x11, 0],
-    ['close', 0],
+    ['mmap', sharedAt, sharedBytes, 3, 0x11, stubDescriptors.shared],
     // Ctrl-C is for Troupe, which stops its containers in its own way.
     ['setsid'],
     // PR_SET_THP_DISABLE keeps the size of its memory the same on all machines.
@@ -61,6 +61,7 @@ function launch(): FirstProcess {
     tracee.kill();
     throw new TracingError(`it refuses the system call ${required[failed]?.[0]}`);
   }
+  if (tracee.peek(sharedAt, 1).length === 0) tracee.copies = copiesByStub(file);
   const end = sharedAt + sharedBytes;
   tracee.call([
     ...architecture.settings.map((args) => ['prctl', ...args] as const),

@@ -16,6 +16,7 @@ import { architecture } from '../processors/own-architecture.ts';
 import { vdsoAt } from '../processors/stub-layout.ts';
 import { getWord, setWord } from '../processors/words.ts';
 import { findPatches, type Patch } from './code-patches.ts';
+import { stubDescriptors } from './copies.ts';
 import { leaveCore } from './cores.ts';
 import { firstProcess } from './first-process.ts';
 import { copyThreads, killThreads } from './frozen-processes.ts';
@@ -182,12 +183,11 @@ export class RealProcessor extends SavesItself implements Processor {
     }
     const { from, offset, isShared } = backing;
     const path = typeof from === 'string' ? from : pathOfDescriptor(this.#shared.descriptorOf(from));
-    // It has no descriptor, so the file gets 0.
     const flags = isShared ? mapFlags.shared : mapFlags.private;
     tracee.queue(
       ['openat', workingDirectory, path, isShared ? 2 : 0],
-      ['mmap', start, end - start, realProtection(protection), flags, 0, offset],
-      ['close', 0],
+      ['mmap', start, end - start, realProtection(protection), flags, stubDescriptors.mapped, offset],
+      ['close', stubDescriptors.mapped],
     );
     if (isShared || !(protection & protections.execute)) return;
     const find = () => findPatches(path, architecture);

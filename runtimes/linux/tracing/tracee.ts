@@ -4,10 +4,12 @@
  */
 
 import { readFileSync } from 'node:fs';
+import { signals } from '../../../kernel/signal-queues.ts';
 import { pageBytes } from '../../../protocol/files/pages.ts';
 import { architecture } from '../processors/own-architecture.ts';
 import { sharedAt } from '../processors/stub-layout.ts';
 import { getWord, setWord } from '../processors/words.ts';
+import { type Copies, directCopies, type RealCall, transfer } from './copies.ts';
 import { FixedMemory, lastError, numberOf, ownCall } from './own-calls.ts';
 import { callsAt } from './stub.ts';
 
@@ -17,9 +19,6 @@ const { places, usesSysemu, vectorSets } = architecture;
 export const stops = { call: usesSysemu ? 0x85 : 31, filtered: 31, trap: 5, tick: 26 } as const;
 /** The CPU time between two ticks. */
 export const tickMs = 25;
-
-/** A real system call: its name, and its arguments. A text is passed by its address. */
-export type RealCall = readonly [name: string, ...args: (number | string | Buffer)[]];
 
 const requests = {
   pokeText: 4,
@@ -38,17 +37,14 @@ const options = 0x1 | 0x2 | 0x10_0000;
 const generalSet = 1;
 /** __WALL */
 const anyChild = 0x4000_0000;
-const [ptrace, wait4, readMemory, writeMemory] = ['ptrace', 'wait4', 'process_vm_readv', 'process_vm_writev'].map(
-  numberOf,
-) as [number, number, number, number];
+const [ptrace, wait4] = ['ptrace', 'wait4'].map(numberOf) as [number, number];
 
 const stubRegisters = architecture.initialRegisters();
 const registers = new FixedMemory(stubRegisters.byteLength);
-/** A status, three `iovec`, and `struct rusage`, by their words. */
+/** A status, two `iovec`, and `struct rusage`, by their words. */
 const small = new FixedMemory(256);
-const smallWords = { status: 0, local: 1, remote: 3, registers: 5, usage: 7, faults: 15 } as const;
+const smallWords = { status: 0, local: 1, registers: 3, usage: 5, faults: 13 } as const;
 const smallAt = (word: keyof typeof smallWords) => small.address + 8 * smallWords[word];
-const transfer = new FixedMemory(2 ** 20);
 
 /** Where the list of calls and their texts are in the shared memory. */
 const listAt = pageBytes;
@@ -66,6 +62,7 @@ export class Tracee {
   /** How many page faults it has had, and how many pages Troupe has written to. */
   touchedPages = 0;
   core = -1;
+  copies: Copies = directCopies;
   readonly #shared: FixedMemory;
   #faults = 0;
   #lastStop: number | undefined;
@@ -126,10 +123,15 @@ export class Tracee {
       for (let arg = 0; arg < 6; arg++) setWord(ints, wordOf(i) + 1 + arg, pass(args[arg]));
     }
     setWord(ints, wordOf(calls.length), -1);
-    if (isFirst) this.write(sharedAt, bytes);
+    // This result stays if the stub does not get that far.
+    setWord(ints, wordOf(calls.length - 1) + 7, -1);
+    if (isFirst)
+      for (let at = 0; at < bytes.length; at += 8)
+        if (getWord(ints, at / 8) !== 0) pokeText(this.pid, sharedAt + at, bytes.subarray(at));
     this.setRegisters(stubRegisters);
     this.holder = undefined;
-    while (this.#go(requests.resume) !== stops.trap);
+    for (let stop = 0; stop !== stops.trap; stop = this.#go(requests.resume))
+      if (stop === signals.segv) throw new Error('the stub of a Linux program has crashed');
     return calls.map((_, i) => getWord(ints, wordOf(i) + 7));
   }
 
@@ -142,6 +144,7 @@ export class Tracee {
     const child = new Tracee(pid, this.#shared);
     child.#wait();
     child.core = this.core;
+    child.copies = this.copies;
     const tick = Buffer.from(BigInt64Array.of(0n, BigInt(1000 * tickMs), 0n, BigInt(1000 * tickMs)).buffer);
     // ITIMER_VIRTUAL
     child.queue(['setitimer', 1, tick]);
@@ -160,11 +163,12 @@ export class Tracee {
 
   /** Gets it out of the call at which it has stopped, which a step would only end. It loses its general registers. */
   leaveCall(): void {
-    if (this.#lastStop === stops.call) this.call([]);
+    if (this.#lastStop === stops.call) this.call([['getpid']]);
   }
 
-  /** Lets it execute one instruction, which must be no system call, and gets its registers. Returns false if that faults. */
+  /** Lets it execute one instruction, which must be no system call, and updates its registers. Returns false if that faults. */
   step(into: Int32Array): boolean {
+    if (this.holder === undefined) this.setRegisters(into);
     let stop = this.#go(requests.step);
     while (stop === stops.tick) stop = this.#go(requests.step);
     this.getRegisters(into);
@@ -239,7 +243,8 @@ export class Tracee {
   /** Returns fewer bytes if the memory ends. The next transfer overwrites them. */
   peek(at: number, size: number): Buffer {
     this.flush();
-    return transfer.bytes.subarray(0, Math.max(0, this.#move(readMemory, at, Math.min(size, transfer.bytes.length))));
+    const count = this.copies.read(this, at, Math.min(size, transfer.bytes.length));
+    return transfer.bytes.subarray(0, Math.max(0, count));
   }
 
   write(at: number, bytes: Uint8Array): boolean {
@@ -249,15 +254,9 @@ export class Tracee {
     for (let done = 0; done < bytes.length; done += length) {
       const part = bytes.length <= length ? bytes : bytes.subarray(done, done + length);
       transfer.bytes.set(part);
-      if (this.#move(writeMemory, at + done, part.length) < part.length) return false;
+      if (this.copies.write(this, at + done, part.length) < part.length) return false;
     }
     return true;
-  }
-
-  #move(call: number, at: number, size: number): number {
-    setVector('local', transfer.address, size);
-    setVector('remote', at, size);
-    return ownCall(call, this.pid, smallAt('local'), 1, smallAt('remote'), 1);
   }
 
   /** Returns how much private memory it has touched. The counters of `/proc/PID/status` are quicker, but not exact. */
@@ -268,7 +267,7 @@ export class Tracee {
   }
 }
 
-function setVector(name: 'local' | 'remote' | 'registers', at: number, size: number): void {
+function setVector(name: 'local' | 'registers', at: number, size: number): void {
   setWord(small.ints, smallWords[name], at);
   setWord(small.ints, smallWords[name] + 1, size);
 }

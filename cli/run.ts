@@ -199,7 +199,13 @@ async function play(script: PreparedStory, options: PlayOptions, log: Log): Prom
   if (log.isOn('error')) observers.push(storyLog);
   if (inspector) observers.push({ begin: () => inspector.recorderFor(clusterSpecOf(script.story).name) });
   const playFor = (to: RunReporter, all: readonly RunObserver[]) =>
-    reportResult(script, to, runOnce(script, to, { observers: all, isWatched }), log, recording);
+    reportResult(
+      script,
+      to,
+      runOnce(script, to, { observers: all, isWatched, measuresComputing: true }),
+      log,
+      recording,
+    );
   if (access === undefined) return playFor(reporter, observers);
   const { showStory } = await import('./live/show-story.ts');
   const inputs = new PageInputs(script, recording?.path);

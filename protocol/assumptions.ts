@@ -19,6 +19,7 @@ export const assumptionNames = [
   'ports',
   'pages',
   'memory',
+  'computing',
   'api-connections',
   'grpc',
   'protocols',

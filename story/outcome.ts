@@ -138,6 +138,8 @@ export type OutageImpact = { readonly flows: readonly FlowImpact[] } | { readonl
 export interface OutcomeOptions {
   /** Whether it has assumptions and warnings; true by default. That of a `strict` story always has assumptions. */
   readonly hasAssumptions?: boolean | undefined;
+  /** Whether these name the programs that really compute for too long, which depends on the machine. */
+  readonly measuresComputing?: boolean | undefined;
   /** Whether the run ends soon after the first `always` claim or invariant is broken, without its other results. */
   readonly endsAtFailure?: boolean | undefined;
   /** Whether it has `endpointGaps`. */

@@ -56,9 +56,9 @@ async function bundleProgram(folder, entries) {
   cpSync(join(root, 'runtimes/go/overlay'), join(folder, 'runtimes/go/overlay'), {
     recursive: true,
   });
-  const { bundleStartScript } = await import(pathToFileURL(join(folder, 'runtimes/node/program.js')).href);
-  const startScript = bundleStartScript(join(root, 'runtimes/node/inside/main.ts'));
-  writeFileSync(join(folder, 'runtimes/node/inside.cjs'), startScript);
+  const { bundleScript, scripts } = await import(pathToFileURL(join(folder, 'runtimes/node/program.js')).href);
+  for (const name of Object.keys(scripts))
+    writeFileSync(join(folder, `runtimes/${name}.cjs`), bundleScript(name, join(root, 'runtimes')));
   return modulesOf(written);
 }
 

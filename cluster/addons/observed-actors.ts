@@ -10,7 +10,7 @@ import type { Message } from '../../protocol/message.ts';
 import { addToSet } from '../../protocol/multimap.ts';
 import type { ActorCourse, ObservedActor, ObservedStep } from '../../protocol/observed-actor.ts';
 import { closestWord } from '../../protocol/spelling.ts';
-import type { ValueMirror } from '../../runtimes/node/statecharts/value-mirror.ts';
+import type { ContainerContexts } from '../../runtimes/preload/container-contexts.ts';
 
 /** A running actor. Each step replaces it. */
 interface Followed extends Omit<ActorCourse, 'value' | 'context'> {
@@ -71,7 +71,7 @@ export class ObservedActors {
   /** The running actors, by the address of their actor in the engine and by their own name in it. */
   private readonly running = new Map<string, Map<string, Followed>>();
   /** The copies of the contexts inside programs, by the addresses of their containers. */
-  private readonly mirrors = new Map<string, { readonly pod: string; readonly mirror: ValueMirror }>();
+  private readonly mirrors = new Map<string, { readonly pod: string; readonly mirror: ContainerContexts }>();
   /** The names of which an actor has run. */
   private readonly seen = new Set<string>();
 
@@ -160,10 +160,12 @@ export class ObservedActors {
     onStep(machine);
   }
 
-  #mirrorAt(container: string): ValueMirror {
+  #mirrorAt(container: string): ContainerContexts {
     const { programs = {} } = this.engine.selfOf(container).state as AppContainerState;
-    const [mirror] = Object.values(programs).flatMap((state) => (state as { contexts?: ValueMirror })?.contexts ?? []);
-    return mirror as ValueMirror;
+    const [mirror] = Object.values(programs).flatMap(
+      (state) => (state as { contexts?: ContainerContexts })?.contexts ?? [],
+    );
+    return mirror as ContainerContexts;
   }
 
   /** Whether `takeUncopiedRead` has something to return. */
@@ -202,7 +204,7 @@ export class ObservedActors {
         address,
         value,
         get context() {
-          return (inner.mirror.value as Map<string, unknown>).get(address.slice(inner.pod.length + 1));
+          return inner.mirror.contextOf(address.slice(inner.pod.length + 1));
         },
         matches,
       };

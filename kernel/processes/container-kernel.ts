@@ -20,6 +20,7 @@ import { unnamedFileAt } from './proc-files.ts';
 import { ProcessKernel } from './process-kernel.ts';
 import type { ProcessTable } from './process-table.ts';
 import type { Processor } from './processor.ts';
+import type { ProgramWatcher } from './program-watcher.ts';
 import { changeMask, kernelSignal, nextSignalOf, sendSignal, signalFrom } from './signals.ts';
 
 export interface ContainerKernelState extends KernelState {
@@ -29,15 +30,17 @@ export interface ContainerKernelState extends KernelState {
 export class ContainerKernel extends ProcessKernel {
   readonly table: ProcessTable;
   readonly processor: Processor;
+  readonly watcher: ProgramWatcher;
   readonly cores: number;
   readonly abi: Abi;
   readonly memory: Memory = new ThreadMemory(this);
 
-  constructor(host: Host, state: ContainerKernelState, processor: Processor, cores: number) {
+  constructor(host: Host, state: ContainerKernelState, processor: Processor, watcher: ProgramWatcher, cores: number) {
     // The standard streams are pipes.
     super(host, state, { print() {}, onEdited: (inode) => this.#show(inode) });
     this.table = state.table;
     this.processor = processor;
+    this.watcher = watcher;
     this.cores = cores;
     this.abi = processor.abi;
   }

@@ -158,7 +158,10 @@ function makeStack(k: ProcessKernel, path: string, facts: readonly (readonly [nu
   const size = pageEnd(Math.min(Math.max(limits[resources.stack]?.[0] ?? 0, 2 * argumentBytesMax), stackBytesMax));
   addMapping(k, { start: stackEnd - size, end: stackEnd, protection: readWrite, name: '[stack]', offset: 0 });
   const random = new Uint8Array(16).map(() => k.host.random() * 256);
-  const texts = [k.abi.machine, ...argv, ...env, path].map((text) => encodeBytes(`${text}\0`));
+  const added = k.watcher.addedArgument();
+  const texts = [k.abi.machine, ...(added === undefined ? [] : [added]), ...argv, ...env, path].map((text) =>
+    encodeBytes(`${text}\0`),
+  );
   const data = Buffer.concat([random, ...texts, new Uint8Array(8)]);
   const dataAt = stackEnd - data.length;
   let next = dataAt + random.length;
@@ -166,9 +169,12 @@ function makeStack(k: ProcessKernel, path: string, facts: readonly (readonly [nu
     next += length;
     return next - length;
   });
+  // The text of an added argument is below the command line, and its place is the second.
+  if (added !== undefined) pointers.splice(0, 2, ...pointers.slice(0, 2).reverse());
+  const count = argv.length + Number(added !== undefined);
   // AT_PLATFORM, AT_RANDOM, AT_EXECFN and AT_NULL
   const vector = [...facts, [15, platformAt], [25, dataAt], [31, pointers.pop() ?? 0], [0, 0]].flat();
-  const numbers = [argv.length, ...pointers.slice(0, argv.length), 0, ...pointers.slice(argv.length), 0, ...vector];
+  const numbers = [count, ...pointers.slice(0, count), 0, ...pointers.slice(count), 0, ...vector];
   const top = 16 * Math.floor((dataAt - 8 * numbers.length) / 16);
   k.setBytes(dataAt, data);
   k.setNumbers(top, numbers);

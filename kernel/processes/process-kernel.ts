@@ -5,6 +5,7 @@ import type { ReadinessWait, Waitable } from '../calls/waits.ts';
 import { type CallTable, LinuxKernel } from '../linux/linux-kernel.ts';
 import type { Process, ProcessTable, Thread } from './process-table.ts';
 import type { Processor } from './processor.ts';
+import type { ProgramWatcher } from './program-watcher.ts';
 
 export type ProcessCalls = CallTable<ProcessKernel>;
 
@@ -12,6 +13,7 @@ export type ProcessCalls = CallTable<ProcessKernel>;
 export abstract class ProcessKernel extends LinuxKernel {
   abstract readonly table: ProcessTable;
   abstract readonly processor: Processor;
+  abstract readonly watcher: ProgramWatcher;
   /** The processors that the node has. */
   abstract readonly cores: number;
   declare process: Process;

@@ -33,6 +33,9 @@ export interface Thread {
   /** Since its last call: the real CPU time, and the virtual time for which it has spun. */
   busyMs: number;
   spunMs: number;
+  /** When it has made its last call, and how often it has waited for work or looked for some. */
+  calledNs: number;
+  pauseCount: number;
   /** What it has chosen, and passes on. One thread runs at a time anyway. */
   scheduling: { readonly policy?: number; readonly cores?: readonly number[] };
 
@@ -233,6 +236,8 @@ export function addThread(table: ProcessTable, process: Process, id: number, nam
     readingNs: readingNsMin,
     busyMs: 0,
     spunMs: 0,
+    calledNs: 0,
+    pauseCount: 0,
     scheduling: {},
     mask,
     maskAfterCall: undefined,

@@ -7,6 +7,7 @@ import { familyCalls } from './calls/family-calls.ts';
 import { futexCalls } from './calls/futex-calls.ts';
 import { ipcCalls } from './calls/ipc-calls.ts';
 import { memoryCalls } from './calls/memory-calls.ts';
+import { reportCalls } from './calls/report-calls.ts';
 import { schedulingCalls } from './calls/scheduling-calls.ts';
 import { settingCalls } from './calls/setting-calls.ts';
 import { signalCalls } from './calls/signal-calls.ts';
@@ -35,7 +36,7 @@ export interface Supervisor {
   onStop(): boolean;
   onCall(): boolean;
   /** A thread has computed for `busyMs` without a call. Returns whether it may go on now. */
-  onBusy(thread: Thread): boolean;
+  onBusy(thread: Thread, addedMs: number): boolean;
   /** A process is about to be killed for a loop without calls. */
   onEndless(process: Process, what: string): void;
   /** A signal is about to end a process. */
@@ -52,6 +53,7 @@ const enter = callEntryWith<ProcessKernel>([
   userCalls,
   settingCalls,
   schedulingCalls,
+  reportCalls,
 ]);
 
 /** What a call takes in virtual time, so that a loop which polls comes to an end. Computing takes none. */
@@ -71,6 +73,11 @@ const holdMsMax = 0.5;
 const heldCalls = /^(open|openat|p?readv?|p?writev?|pread64|pwrite64|close)$/;
 /** A signal with a handler ends these even with `SA_RESTART`. */
 const neverRepeated = /^(p?poll|p?select6?|epoll_p?wait2?|pause|rt_sig(suspend|timedwait)|sem(timed)?op)$/;
+/** With these a server looks for work. A shorter wait in another call, as for a collector's threads, is no pause. */
+const pollingCalls = new Set(
+  'poll ppoll select pselect6 epoll_wait epoll_pwait epoll_pwait2 accept accept4'.split(' '),
+);
+const pauseNsMin = 1e6;
 
 /** Runs threads until all wait, or until they are far enough ahead of a time. Returns when there is more to do, or Infinity. */
 export function runThreads(k: ProcessKernel, supervisor: Supervisor, startNs: number): number {
@@ -153,7 +160,7 @@ function runOwnCode(k: ProcessKernel, supervisor: Supervisor, thread: Thread): T
     thread.busyMs += stop.cpuMs;
     if (!supervisor.onStop()) return undefined;
     if (thread.busyMs >= loopMsMax) return void endLoop(k, supervisor, thread, 'computed on this machine');
-    if (!supervisor.onBusy(thread)) return undefined;
+    if (!supervisor.onBusy(thread, stop.cpuMs)) return undefined;
   }
   if (!supervisor.onStop()) return undefined;
   thread.busyMs = 0;
@@ -163,6 +170,7 @@ function runOwnCode(k: ProcessKernel, supervisor: Supervisor, thread: Thread): T
   process.cpuNs += clock.nowNs - beforeNs;
   table.unmeasuredWork++;
   if (process.timers.size > 0) fireCpuTimers(k);
+  thread.calledNs = clock.nowNs;
   if (stop.is === 'call') thread.call = stop;
   else if (stop.is === 'fault') forceSignal(k, thread, stop.info);
   return stop.is;
@@ -188,6 +196,7 @@ function makeCall(k: ProcessKernel, thread: Thread, { number, args }: PendingCal
   let result = enter(k, thread.id, number, args);
   if (thread.hasEnded || typeof result !== 'number') return false;
   thread.call = undefined;
+  if (pollingCalls.has(name) || k.table.clock.nowNs - thread.calledNs >= pauseNsMin) thread.pauseCount++;
   if (k.hasNoResult) return true;
   if (result === -restartable.errno) {
     const { handler, flags } = actionOf(thread.process, nextSignalOf(thread) ?? 0);

@@ -11,6 +11,7 @@ import { killedCode, type Runtime, step } from '../process/steps.ts';
 import type { LinuxImage } from './images/linux-image.ts';
 import { mainArgv } from './process/command-start.ts';
 import * as commands from './process/commands.ts';
+import { ThreadMeter } from './process/computing.ts';
 import { findMovedMounts } from './process/linux-host.ts';
 import { type LinuxProcess, type LinuxState, mainCommand } from './process/state.ts';
 import { LinuxStep } from './process/step.ts';
@@ -89,6 +90,7 @@ function initialLinuxState(process: LinuxProcess, { files }: LinuxImage): LinuxS
     relayCount: 0,
     table: initialTable(),
     memory: new RealProcessor(),
+    computing: new ThreadMeter(),
     movedMounts: findMovedMounts(process.input.config, files),
     commands: new Map(),
     commandCount: 0,

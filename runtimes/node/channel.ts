@@ -4,10 +4,8 @@
  */
 
 import type { ProcessUser } from '../../kernel/files/users.ts';
-import type { StatechartStep } from '../../protocol/program-statecharts.ts';
+import type { CallOf, ProgramReports } from '../preload/reports.ts';
 import type { Frame } from '../process/network/frames.ts';
-import type { RaisedError } from '../process/panics.ts';
-import type { ValueChanges } from './statecharts/value-changes.ts';
 
 /** The descriptors on which the process finds the socket, and the file of its image. */
 export const channelDescriptor = 3;
@@ -58,20 +56,13 @@ export interface StepInput {
 }
 
 /** The calls that have no result. They travel with the next message. */
-export interface Notices {
+export interface Notices extends ProgramReports {
   send(frame: TextFrame): void;
   consume(stream: number, bytes: number): void;
   print(stream: 'stdout' | 'stderr', text: string): void;
   /** Names something that is not simulated. */
   omit(what: string): void;
-  /** The first timer that lasts so long. */
-  timer(ms: number): void;
-  /** The changes of the contexts of its XState actors. */
-  contexts(changes: ValueChanges): void;
-  statechart(step: StatechartStep): void;
-  /** An exception that nothing has caught. */
-  panic(panic: RaisedError): void;
-  /** The same, if it is Troupe's refusal of something. */
+  /** An exception that nothing has caught, and that is Troupe's refusal of something. */
   uncaughtRefusal(what: string): void;
 }
 
@@ -89,10 +80,6 @@ export interface Questions {
   /** Only delivers the notices so far. */
   flush(): null;
 }
-
-export type CallOf<Calls> = {
-  [Name in keyof Calls]: Calls[Name] extends (...args: infer Args) => unknown ? [Name, ...Args] : never;
-}[keyof Calls];
 
 /** How a process stops: for an answer, until its next timer or another event, or for ever. */
 export type Stop =

@@ -5,8 +5,8 @@ import { kernelProgram } from '../process/kernel-program.ts';
 import { OpenImage } from './process/open-image.ts';
 import { NodeRuntime } from './process/runtime.ts';
 
+export { bundleScript, scripts } from '../preload/scripts.ts';
 export { buildImage, isCode } from './image/build-image.ts';
-export { bundleStartScript } from './process/start-script.ts';
 
 /** Returns the program in an image. `find` returns its file, and is called when a container first runs it. */
 export function nodeProgram(name: string, find: () => string): BuiltInProgram {

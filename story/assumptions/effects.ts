@@ -62,6 +62,7 @@ export class VerdictEffects {
 
   #ofPass(name: AssumptionName, workloads: readonly string[]): string | undefined {
     if (name === 'protocols') return 'the client never got the answer of a real server, so it has not done its work';
+    if (name === 'computing') return 'on a real node, the container may be restarted meanwhile';
     const { disturbed, hasTraffic } = this.#course;
     const hit = workloads.filter((one) => disturbed.has(one));
     const was = `${list(hit)} ${hit.length === 1 ? 'was' : 'were'} disrupted`;

@@ -15,6 +15,7 @@ import { controllerOf, objectKey } from '../../protocol/kubernetes/meta.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { fromRfc3339 } from '../../protocol/time.ts';
 import { isTraceNote } from '../../protocol/trace/decision-notes.ts';
+import { LongComputations } from '../assumptions/long-computations.ts';
 import { functionAt } from '../code/modules.ts';
 import { servingApiServers } from '../conditions/clients-see.ts';
 import { beginConditions } from '../conditions/conditions.ts';
@@ -59,7 +60,7 @@ import { TrafficMeter } from './traffic-meter.ts';
 import { RunWarnings } from './warnings/run-warnings.ts';
 
 /** Optional parts of a run. */
-export interface RunOptions extends Pick<OutcomeOptions, 'hasHistory' | 'onRotated'> {
+export interface RunOptions extends Pick<OutcomeOptions, 'hasHistory' | 'onRotated' | 'measuresComputing'> {
   /** Observes the whole run. */
   readonly observer?: RunObserver | undefined;
   /** The actors of the cluster; the real ones by default. Tests use others to prove that bugs are found. */
@@ -76,7 +77,7 @@ export interface RunOptions extends Pick<OutcomeOptions, 'hasHistory' | 'onRotat
 export function setUpRun(
   preparedStory: PreparedStory,
   reporter: RunReporter,
-  { observer, definitions, servers, site, hasHistory, onRotated }: RunOptions = {},
+  { observer, definitions, servers, site, hasHistory, onRotated, measuresComputing }: RunOptions = {},
 ): { stage: RunContext; flush: () => void } {
   const { story, seed } = preparedStory;
   const engine =
@@ -127,6 +128,10 @@ export function setUpRun(
     for (const exit of exitsIn(now as Pod, before as Pod, atMs)) tell(exit);
     warnings.handlePod(view, now as Pod | undefined, before as Pod | undefined);
   });
+  if (measuresComputing) {
+    assumptions.computations = new LongComputations(engine, () => view.pods);
+    engine.record(assumptions.computations);
+  }
   const certificates = new CertificateEvents();
   const programErrors = new ProgramErrors();
   engine.record({

@@ -10,6 +10,7 @@ import { type Assumption, assumptionsOf } from '../assumptions/assumption.ts';
 import { type RunCourse, VerdictEffects } from '../assumptions/effects.ts';
 import { findDeadline, findUnusedImages } from '../assumptions/guessed-programs.ts';
 import { Inventory, isUserObject, type ResourceObject } from '../assumptions/inventory.ts';
+import type { LongComputations } from '../assumptions/long-computations.ts';
 import { findOmissions } from '../assumptions/omissions.ts';
 import { ReportedOmissions } from '../assumptions/reported-omissions.ts';
 import type { TrafficPlan } from '../format/story.ts';
@@ -21,6 +22,8 @@ import type { PreparedStory } from '../prepared-story.ts';
 export class StoryAssumptions {
   /** Has to record the run. */
   readonly recorder: ReportedOmissions;
+  /** Set for a run that measures them. */
+  computations: LongComputations | undefined;
   readonly #spec: ClusterSpec;
   /** Each object of a user, in every version that asks for something else than the one before. */
   private readonly versions: ResourceObject[] = [];
@@ -57,6 +60,7 @@ export class StoryAssumptions {
       ...findOmissions(inventory, { visited, watched: this.recorder.watched }),
       ...traffic.flatMap(({ client, name }) => findDeadline(client, name)),
       ...this.recorder.all,
+      ...(this.computations?.omissions ?? []),
     ];
     const effects = course && new VerdictEffects(course, inventory);
     return assumptionsOf(omissions, story.assume, (name, some) => effects?.of(name, some));

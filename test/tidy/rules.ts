@@ -119,7 +119,7 @@ function checkPurity(source: Source): Refusal[] {
 
 /** Where objects hold the state of a run. `engine/saved-state.ts` saves their fields, and cannot see #private ones. */
 const savedLayers =
-  /^(engine\/|cluster\/kubectl\/|lab\/controller(?!\/cluster|\/processes)\/|story\/(invariants|play)\/|.*\/(actor-states|observed-actors|kind-lookup|reported-omissions|service-addresses|program-errors|(actor|machine)-faults|paused-processes)\.ts)/;
+  /^(engine\/|cluster\/kubectl\/|lab\/controller(?!\/cluster|\/processes)\/|story\/(invariants|play)\/|.*\/(actor-states|observed-actors|container-contexts|kind-lookup|reported-omissions|service-addresses|program-errors|(actor|machine)-faults|paused-processes)\.ts)/;
 
 function privateMembers(source: Source): Refusal[] {
   return source.code.split('\n').flatMap((line, index) => {

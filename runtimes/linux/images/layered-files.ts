@@ -16,8 +16,8 @@ const maxLinks = 40;
 /** A directory that has no entry of its own. */
 export const plainDirectory: ImageEntry = { type: 'directory', mode: 0o755, uid: 0, gid: 0, size: 4096, modifiedMs: 0 };
 
-/** Returns the files of layers, of which the first is the lowest. @throws Error if one of their links is broken */
-export function layeredFiles(layers: readonly Layer[]): ImageFiles {
+/** Returns the files of layers, of which the first is the lowest, and a folder that runc would make. @throws Error if one of their links is broken */
+export function layeredFiles(layers: readonly Layer[], workingDir = '/'): ImageFiles {
   const root = nodeOf(plainDirectory);
   for (const layer of layers) {
     // A whiteout hides only what lower layers have, wherever it stands in its own.
@@ -25,6 +25,7 @@ export function layeredFiles(layers: readonly Layer[]): ImageFiles {
     for (const [i, entry] of layer.entries.entries())
       if (!isWhiteout(entry)) addEntry(root, entry, contentOf(layer, i));
   }
+  directoryAt(root, partsOf(workingDir));
   const entries = new Map<string, ImageEntry>();
   const names = new Map<string, string[]>();
   const open: [string, TreeNode][] = [['/', root]];

@@ -72,16 +72,19 @@ function open({ digest, layers, config }: StoredImage, source: string): LinuxIma
     return [name, value.join('=')];
   });
   return opened.getOrInsertComputed(digest, () => ({
-    files: source === machineSource ? machineFiles() : filesOfLayers(layers, source),
+    files: source === machineSource ? machineFiles() : filesOfLayers(layers, config.WorkingDir || '/', source),
     env: { PATH: defaultPath, ...Object.fromEntries(variables) },
     workingDir: config.WorkingDir || undefined,
     stopSignal: config.StopSignal || undefined,
   }));
 }
 
-function filesOfLayers(digests: readonly string[], file: string): ImageFiles {
+function filesOfLayers(digests: readonly string[], workingDir: string, file: string): ImageFiles {
   try {
-    return layeredFiles(digests.map((digest) => findLayer(digest) ?? missing(digest)));
+    return layeredFiles(
+      digests.map((digest) => findLayer(digest) ?? missing(digest)),
+      workingDir,
+    );
   } catch (error) {
     throw new InputError([{ file, what: `is not a valid image: ${(error as Error).message}`, fix: 'build it again' }]);
   }

@@ -9,7 +9,9 @@ import { withProcessFiles } from '../../../kernel/processes/proc-files.ts';
 import type { ProcessKernel } from '../../../kernel/processes/process-kernel.ts';
 import { addTimer, removeTimer } from '../../../kernel/processes/timers.ts';
 import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
+import { preloadPath } from '../../preload/reports.ts';
 import { RelayingHost } from '../../process/network/relaying-host.ts';
+import { preloadEntry } from './node-watcher.ts';
 import type { LinuxProcess, LinuxState } from './state.ts';
 
 export class LinuxHost extends RelayingHost {
@@ -44,7 +46,7 @@ export class LinuxHost extends RelayingHost {
   override fileSystem() {
     const files = this.#files;
     const realImage: MountedImage = {
-      entryAt: (path) => files.entryAt(path),
+      entryAt: (path) => (path === preloadPath ? preloadEntry() : files.entryAt(path)),
       namesAt: (directory) => files.namesAt(directory),
       movedMounts: this.#state.movedMounts,
       read: readRealFile,

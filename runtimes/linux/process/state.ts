@@ -7,9 +7,11 @@ import type { Process } from '../../../kernel/processes/process-table.ts';
 import type { TerminalEnd } from '../../../kernel/terminals/terminal-state.ts';
 import type { StreamKey } from '../../../protocol/actor.ts';
 import type { ContainerExec } from '../../../protocol/messages/cri.ts';
+import type { ReportedState } from '../../preload/report-handler.ts';
 import type { RelayingState } from '../../process/network/relaying-host.ts';
 import type { KernelProcess } from '../../process/process-state.ts';
 import type { RealProcessor } from '../tracing/real-processor.ts';
+import type { ThreadMeter } from './computing.ts';
 
 /** A process that the container runtime has started: the first one, a probe, a hook, or that of `kubectl exec`. */
 export interface Command {
@@ -30,8 +32,9 @@ export interface Command {
   isCancelled: boolean;
 }
 
-export interface LinuxState extends RelayingState, ContainerKernelState {
+export interface LinuxState extends RelayingState, ContainerKernelState, ReportedState {
   readonly memory: RealProcessor;
+  readonly computing: ThreadMeter;
   /** The paths of the mounts that links of the image lead elsewhere, by where they are. */
   readonly movedMounts: Map<string, string>;
   readonly commands: Map<number, Command>;
@@ -51,3 +54,8 @@ export type LinuxProcess = KernelProcess<LinuxState>;
 
 /** The number of the container's own command. */
 export const mainCommand = 0;
+
+/** Returns whether a process is that command's, and not that of a probe, a hook or `kubectl exec`. */
+export function isOfMainCommand({ pid, parent }: Process): boolean {
+  return parent === undefined ? pid === 1 : isOfMainCommand(parent);
+}

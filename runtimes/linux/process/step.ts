@@ -15,6 +15,7 @@ import { nameOfSignal, origins, parseSignal, type SignalInfo, signals } from '..
 import { readNow, writeNow } from '../../../kernel/transfers.ts';
 import { reportOmission } from '../../../protocol/assumptions.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
+import { stopEndedActors } from '../../preload/report-handler.ts';
 import type { Frame } from '../../process/network/frames.ts';
 import { deliverRelayed } from '../../process/network/relaying-host.ts';
 import { reportAssumedCrash, StepOutput } from '../../process/output.ts';
@@ -24,7 +25,8 @@ import type { LinuxImage } from '../images/linux-image.ts';
 import { startCommand } from './command-start.ts';
 import { endCommand, passOutput } from './commands.ts';
 import { LinuxHost } from './linux-host.ts';
-import { type Command, type LinuxProcess, type LinuxState, mainCommand } from './state.ts';
+import { nodeWatcher } from './node-watcher.ts';
+import { type Command, isOfMainCommand, type LinuxProcess, type LinuxState, mainCommand } from './state.ts';
 
 /** In a live cluster, a thread that computes for long lets everything else go on for this long after each tick. */
 const busyPauseMs = 50;
@@ -63,7 +65,8 @@ export class LinuxStep implements Supervisor {
     this.#process = process;
     this.#state = state;
     this.#image = image;
-    this.#kernel = new ContainerKernel(host, state, state.memory, Math.ceil(machine.cores));
+    const watcher = nodeWatcher(process, () => this.#kernel);
+    this.#kernel = new ContainerKernel(host, state, state.memory, watcher, Math.ceil(machine.cores));
     host.kernel = this.#kernel;
     this.#output = new StepOutput((what) => process.notSimulated(what));
     this.#roomBytes =
@@ -165,8 +168,10 @@ export class LinuxStep implements Supervisor {
     reportAssumedCrash(this.#process, what, executable);
   }
 
-  onBusy({ id, busyMs }: Thread): boolean {
+  onBusy(thread: Thread, addedMs: number): boolean {
     const k = this.#kernel;
+    const { id, busyMs } = thread;
+    if (isOfMainCommand(thread.process)) this.#state.computing.add(thread, addedMs);
     if (!this.#state.memory.isLive || busyMs <= 2 * busyPauseMs) return true;
     k.table.clock.nowNs += busyPauseMs * 1e6;
     k.state.waits.woken.push(id);
@@ -223,8 +228,10 @@ export class LinuxStep implements Supervisor {
     }
     const exit = this.#exit ?? (first.status === undefined ? undefined : [exitCodeOf(first.status)]);
     state.hasEnded = isKilled || exit !== undefined;
-    if (!state.hasEnded) this.#measure();
-    else if (!isKilled && exit !== undefined) process.exit(...exit);
+    if (!state.hasEnded) {
+      stopEndedActors(process);
+      this.#measure();
+    } else if (!isKilled && exit !== undefined) process.exit(...exit);
   }
 
   /** The moments are the same in every run, and so is what they show. */

@@ -1,7 +1,7 @@
 /** The kernel as the process sees it. */
 
+import type { CallOf } from '../../preload/reports.ts';
 import {
-  type CallOf,
   channelDescriptor,
   imageDescriptor,
   type Notices,

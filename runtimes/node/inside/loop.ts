@@ -3,6 +3,7 @@
  * immediates of its own. But it never waits: all that it calls is `turn`, in the place of the program's immediates.
  */
 
+import { timerReporter } from '../../preload/reports.ts';
 import type { StepInput, TextFrame } from '../channel.ts';
 import { builtin, type Internal, nativeBinding } from './internals.ts';
 import { firstInput, omit, pause, tell } from './kernel.ts';
@@ -24,7 +25,6 @@ const slowTickMs = 0.1;
 /** The least time that a job spends in the thread pool, and for how long the seed holds up one job of 16. */
 const jobMs = 0.02;
 const holdMsMax = 0.5;
-const timerSecondsMax = 600;
 
 const timers = nativeBinding('timers');
 const { immediateInfo, timeoutInfo, toggleImmediateRef, setupTimers } = timers;
@@ -43,7 +43,6 @@ let tickCount = 0;
 /** When the earliest list of timers is due. */
 let timersDueMs = Number.POSITIVE_INFINITY;
 let hasOfferedExit = false;
-const knownTimers = new Set<number>();
 
 export const holders = new Set<Holder>();
 const ready: Task[] = [];
@@ -195,14 +194,10 @@ function isAlive(): boolean {
   return false;
 }
 
-/** The search lets its faults outlast the program's timers. */
+const noteTimer = timerReporter((ms) => tell('timer', ms));
+
 function reportTimers(): void {
-  for (const ms in timerListMap) {
-    const seconds = Math.round(Number(ms) / 1000);
-    if (seconds === 0 || seconds > timerSecondsMax || knownTimers.has(seconds)) continue;
-    knownTimers.add(seconds);
-    tell('timer', seconds * 1000);
-  }
+  for (const ms in timerListMap) noteTimer(Number(ms));
 }
 
 function poll(): void {

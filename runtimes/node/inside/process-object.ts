@@ -1,5 +1,6 @@
 /** The object `process`: who the process is, its output, and its end. */
 
+import { describeUncaught, isError, panicLengthMax } from '../../preload/exceptions.ts';
 import { guardedBinding } from './bindings.ts';
 import { fileCall } from './files/file-calls.ts';
 import { workingDirectory } from './files/paths.ts';
@@ -9,13 +10,10 @@ import { clock, holders } from './loop.ts';
 import { fixedMemory, freeMemory, homeOfUser } from './machine.ts';
 import { refusalCode } from './refusals.ts';
 import { kill } from './signals.ts';
-import { callsIn } from './stacks.ts';
 
 const executable = '/usr/local/bin/node';
 /** Node's exit codes for an exception, for one in its handler, and for a top-level `await` that never ends. */
 const exitCodes = { uncaught: 1, inHandler: 7, unsettled: 13, aborted: 134 } as const;
-const panicLengthMax = 300;
-const causesMax = 20;
 
 /** Replaces the binding `process_methods`. */
 export function processCalls(): object {
@@ -63,33 +61,17 @@ export function credentialCalls(): object {
 
 function reportUncaught(error: Internal): void {
   const { inspect } = builtin('util');
-  const isError = typeof error?.stack === 'string';
   const isMissing = /MODULE_NOT_FOUND$/.test(error?.code) && /^Cannot find \w+ '[^./]/.test(error.message);
   const hint = isMissing
     ? '\nThe image has the installed packages that the program imports or lists in its "dependencies": run npm install.\n'
     : '';
-  tell('print', 'stderr', `${isError ? '' : 'Uncaught '}${inspect(error)}\n${hint}\nNode.js ${process.version}\n`);
-  if (error?.code === refusalCode) {
-    tell('uncaughtRefusal', String(error.message).slice(0, panicLengthMax).split('\n', 1).join());
-    return;
-  }
-  const [line = ''] = (isError ? `${error.name}: ${error.message || error.code}` : inspect(error)).split('\n', 1);
-  const stack = callsIn(error?.stack).map(({ name, path, line }) => `${name} (${path.split('/').at(-1)}:${line})`);
-  const words = isError ? wordsOf(error) : inspect(error);
-  tell('panic', { text: `uncaught ${line.slice(0, panicLengthMax)}`, stack, words });
-}
-
-/** Returns what an error and its causes say. Drivers keep those under many names: `cause`, `errors`, `parent`, `reason`. */
-function wordsOf(thrown: Internal): string {
-  const errors = new Set<Internal>([thrown]);
-  for (const error of errors) {
-    const values = Object.values(Object.getOwnPropertyDescriptors(error)).flatMap(({ value }) => value);
-    for (const value of values) if (value instanceof Error && errors.size < causesMax) errors.add(value);
-  }
-  const telling = [...errors].filter(({ name }) => name !== 'TypeError' && name !== 'ReferenceError');
-  return telling
-    .map(({ name, code = '', message }) => builtin('util').format('%s %s %s', name, code, message))
-    .join('\n');
+  tell(
+    'print',
+    'stderr',
+    `${isError(error) ? '' : 'Uncaught '}${inspect(error)}\n${hint}\nNode.js ${process.version}\n`,
+  );
+  if (error?.code !== refusalCode) tell('panic', describeUncaught(error));
+  else tell('uncaughtRefusal', String(error.message).slice(0, panicLengthMax).split('\n', 1).join());
 }
 
 /** Ends a process that has nothing left to wait for. */

@@ -1,7 +1,8 @@
 /** What would reach the real machine is refused where it is used. The run names it even if the program goes on. */
 
+import type { StackCall } from '../../preload/exceptions.ts';
 import { omit } from './kernel.ts';
-import { presentCalls, type StackCall } from './stacks.ts';
+import { presentCalls } from './stacks.ts';
 
 export const refusalCode = 'ERR_NOT_SIMULATED';
 

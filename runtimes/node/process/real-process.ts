@@ -5,8 +5,8 @@ import { existsSync, readFileSync, readSync, writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type * as Koffi from 'koffi';
 import { SavesItself } from '../../../engine/saves-itself.ts';
+import { scriptFile } from '../../preload/scripts.ts';
 import { channelDescriptor, type ProcessMessage, readLine } from '../channel.ts';
-import { startScript } from './start-script.ts';
 
 /** What a process starts with, apart from its first message. */
 export interface ProcessOptions {
@@ -76,7 +76,7 @@ export class RealProcess extends SavesItself {
 
   constructor({ flags, env, image }: ProcessOptions) {
     super();
-    const args = ['--expose-internals', '--trace-sigint', '--random-seed=1', ...flags, startScript()];
+    const args = ['--expose-internals', '--trace-sigint', '--random-seed=1', ...flags, scriptFile('node/inside')];
     // Ctrl-C is for Troupe, which stops its containers in its own way.
     const child = spawn(process.execPath, args, {
       env,

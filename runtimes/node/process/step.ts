@@ -2,17 +2,14 @@
 
 import { Kernel } from '../../../kernel/kernel.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
-import type { StatechartStep } from '../../../protocol/program-statecharts.ts';
+import { ReportHandler } from '../../preload/report-handler.ts';
 import { ContainerHost } from '../../process/container-host.ts';
 import type { Frame } from '../../process/network/frames.ts';
 import { carryOut } from '../../process/network/network.ts';
 import { reportAssumedCrash, StepOutput } from '../../process/output.ts';
-import { logPanic, type RaisedError } from '../../process/panics.ts';
 import { ageOf } from '../../process/process-state.ts';
 import { killedCode } from '../../process/steps.ts';
 import type { Notices, ProcessSetup, Questions, StepInput, TextFrame } from '../channel.ts';
-import type { ValueChanges } from '../statecharts/value-changes.ts';
-import { ValueMirror } from '../statecharts/value-mirror.ts';
 import { endSilently } from './endings.ts';
 import { callFiles } from './file-calls.ts';
 import type { OpenImage } from './open-image.ts';
@@ -24,11 +21,14 @@ const callsPerCheck = 1000;
 /** What one step may send. A program that sends more never blocks. */
 const sentBytesMax = 256 * 1024 * 1024;
 
+/** Its actors end with its container. */
+const onlyProcess = { hasEnded: false };
+
 function withText(frame: Frame): TextFrame {
   return frame.body instanceof Uint8Array ? { ...frame, body: decodeBytes(frame.body) } : (frame as TextFrame);
 }
 
-export class NodeStep implements Notices, Questions {
+export class NodeStep extends ReportHandler implements Notices, Questions {
   readonly #process: NodeProcess;
   readonly #image: OpenImage;
   readonly #output: StepOutput;
@@ -38,6 +38,7 @@ export class NodeStep implements Notices, Questions {
   #sentBytes = 0;
 
   constructor(process: NodeProcess, image: OpenImage) {
+    super(process, onlyProcess);
     this.#process = process;
     this.#image = image;
     this.#output = new StepOutput((what) => this.omit(what));
@@ -119,26 +120,6 @@ export class NodeStep implements Notices, Questions {
 
   omit(what: string): void {
     this.#process.notSimulated(what);
-  }
-
-  timer(ms: number): void {
-    const { state } = this.#process;
-    state.timersMs = [...state.timersMs, ms];
-  }
-
-  contexts(changes: ValueChanges): void {
-    const { state } = this.#process;
-    state.contexts ??= new ValueMirror();
-    state.contexts.apply(changes);
-  }
-
-  statechart(step: StatechartStep): void {
-    const { actor, input } = this.#process;
-    actor.report({ type: 'statechart.stepped', pod: input.pod, ...step });
-  }
-
-  panic(panic: RaisedError): void {
-    logPanic(this.#process, panic);
   }
 
   uncaughtRefusal(what: string): void {

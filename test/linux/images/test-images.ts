@@ -115,6 +115,15 @@ const recipes = {
     },
     config: { Cmd: ['php', '-S', '0.0.0.0:8080'], User: 'www-data', WorkingDir: '/app' },
   },
+  node: {
+    layers: () => {
+      const files = globSync('node_modules/xstate/{package.json,dist/*.{cjs.js,cjs.mjs}}', { cwd: root });
+      const xstate = Object.fromEntries(files.map((path) => [`usr/local/${path}`, readFileSync(join(root, path))]));
+      const own = { ...scriptsOf('node'), ...xstate, 'usr/bin/node': link(process.execPath) };
+      return onDebian(['libstdc++6'], own, [process.execPath]);
+    },
+    config: { WorkingDir: '/app' },
+  },
   musl: {
     layers: () => [layerOf(pathsOf(['musl']), { ...usrLinks, counter: { mode: 0o755, body: muslProgram() } })],
     config: { Cmd: ['/counter'] },

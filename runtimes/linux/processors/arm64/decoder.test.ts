@@ -5,7 +5,10 @@ import { ints, setWord } from '../words.ts';
 import { writesOfNext } from './decoder.ts';
 import { places, registerCount } from './registers.ts';
 
-const [x1, x2, x3, sp] = [0x5555_0000_0000, -100, 300, 0x5ffd_0000_0000];
+const x1 = 0x5555_0000_0000;
+const x2 = -100;
+const x3 = 300;
+const sp = 0x5ffd_0000_0000;
 
 function writesOf(instruction: number) {
   const registers = new Int32Array(2 * registerCount);

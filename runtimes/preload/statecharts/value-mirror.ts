@@ -1,5 +1,6 @@
 /** The copy of a program's value, kept up to date by its changes. A use of a part that it lacks is noted, and throws. */
 
+import { type SavedObject, SavesItself } from '../../../engine/saves-itself.ts';
 import { builtInClasses, builtInSymbols, type ObjectKind, type ValueChanges, type ValuePart } from './value-changes.ts';
 
 /** The use of something that could not be copied. */
@@ -25,6 +26,7 @@ class MirroredObject {
   }
 }
 
+const partless: readonly ObjectKind[] = ['function', 'symbol', 'uncopied'];
 const getter = Symbol('getter');
 const emptyObjects: Partial<Record<ObjectKind, () => object>> = {
   array: () => [],
@@ -33,7 +35,7 @@ const emptyObjects: Partial<Record<ObjectKind, () => object>> = {
   date: () => new Date(0),
 };
 
-export class ValueMirror {
+export class ValueMirror extends SavesItself {
   readonly #objects = new Map<number, MirroredObject>();
   /** Those whose values lack their latest parts. Nothing is built until somebody reads. */
   readonly #outdated = new Set<MirroredObject>();
@@ -48,9 +50,7 @@ export class ValueMirror {
       const object = this.#at(id);
       const { parts } = this.#at(like);
       const decoded = added.map((part) => this.#decode(part));
-      object.parts = parts.slice(0, start).concat(decoded, parts.slice(start + removed));
-      if (object.kind === 'bytes') this.#fillBytes(object);
-      else this.#outdated.add(object);
+      this.#setParts(object, parts.slice(0, start).concat(decoded, parts.slice(start + removed)));
       this.#isEdited ||= id !== root && !fresh.has(id);
     }
     for (const id of dropped) {
@@ -58,6 +58,29 @@ export class ValueMirror {
       this.#objects.delete(id);
     }
     this.#root = this.#at(root);
+  }
+
+  save(): SavedObject {
+    const saved = [...this.#objects].map(([id, object]) => ({ id, object, parts: object.parts }));
+    const root = this.#root;
+    const isEdited = this.#isEdited;
+    const restore = () => {
+      this.#objects.clear();
+      this.#outdated.clear();
+      for (const { id, object, parts } of saved) {
+        this.#objects.set(id, object);
+        this.#setParts(object, parts);
+      }
+      this.#root = root;
+      this.#isEdited = isEdited;
+    };
+    return { restore };
+  }
+
+  #setParts(object: MirroredObject, parts: unknown[]): void {
+    object.parts = parts;
+    if (object.kind === 'bytes') this.#fillBytes(object);
+    else if (!partless.includes(object.kind)) this.#outdated.add(object);
   }
 
   /** The copy as it is now. */

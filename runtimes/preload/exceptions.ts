@@ -1,0 +1,48 @@
+/** Describes an exception that nothing has caught, from inside its process. */
+
+import { format, inspect } from 'node:util';
+import type { RaisedError } from '../process/panics.ts';
+import { preloadPath } from './reports.ts';
+
+const framesMax = 12;
+const causesMax = 20;
+export const panicLengthMax = 300;
+
+/** A call in a file of the program. */
+export interface StackCall {
+  readonly name: string;
+  readonly path: string;
+  readonly line: string;
+}
+
+/** Returns the calls in a stack trace that are neither Node's nor Troupe's, the innermost first. */
+export function callsIn(stack: unknown): StackCall[] {
+  const lines = String(stack).matchAll(/^ +at (?:async )?(?:(.+?) \()?(?:file:\/\/)?(\/[^:\n]+):(\d+):\d+/gm);
+  const calls = [...lines].map(([, name = '<anonymous>', path = '', line = '']) => ({ name, path, line }));
+  return calls.filter(({ path }) => path !== preloadPath).slice(0, framesMax);
+}
+
+export function isError(thrown: unknown): thrown is NodeJS.ErrnoException {
+  return typeof (thrown as Error | undefined)?.stack === 'string';
+}
+
+export function describeUncaught(thrown: unknown): RaisedError {
+  const error = isError(thrown) ? thrown : undefined;
+  const [line = ''] = (error ? `${error.name}: ${error.message || error.code}` : inspect(thrown)).split('\n', 1);
+  return {
+    text: `uncaught ${line.slice(0, panicLengthMax)}`,
+    stack: callsIn(error?.stack).map(({ name, path, line }) => `${name} (${path.split('/').at(-1)}:${line})`),
+    words: error ? wordsOf(error) : inspect(thrown),
+  };
+}
+
+/** Returns what an error and its causes say. Drivers keep those under many names: `cause`, `errors`, `parent`, `reason`. */
+function wordsOf(thrown: NodeJS.ErrnoException): string {
+  const errors = new Set([thrown]);
+  for (const error of errors) {
+    const values = Object.values(Object.getOwnPropertyDescriptors(error)).flatMap(({ value }): unknown => value);
+    for (const value of values) if (value instanceof Error && errors.size < causesMax) errors.add(value);
+  }
+  const telling = [...errors].filter(({ name }) => name !== 'TypeError' && name !== 'ReferenceError');
+  return telling.map(({ name, code = '', message }) => format('%s %s %s', name, code, message)).join('\n');
+}

@@ -1,0 +1,91 @@
+/** The preload of every Node.js process and worker thread in a real image. It only watches, and also runs on Node.js 18. */
+
+import { createHook } from 'node:async_hooks';
+import { writeSync } from 'node:fs';
+import Module from 'node:module';
+import { setImmediate } from 'node:timers';
+import { isMainThread } from 'node:worker_threads';
+import { reportDescriptor } from '../../kernel/processes/program-watcher.ts';
+import { describeUncaught } from './exceptions.ts';
+import { type CallOf, type ProgramReports, preloadPath, timerReporter } from './reports.ts';
+import { ActorWatcher } from './statecharts/actor-watcher.ts';
+import { onXState } from './statecharts/xstate-modules.ts';
+
+/** A program may replace these. */
+const { stringify } = JSON;
+const write = writeSync;
+const runLater = setImmediate;
+
+function tell(...report: CallOf<ProgramReports>): void {
+  write(reportDescriptor, stringify(report));
+}
+
+function watchExceptions(): void {
+  const own = process as unknown as { _fatalException(error: unknown, isFromPromise: boolean): boolean };
+  const { _fatalException: handleException } = own;
+  own._fatalException = (error, isFromPromise) => {
+    let isHandled = false;
+    try {
+      isHandled = handleException(error, isFromPromise);
+      return isHandled;
+    } finally {
+      if (!isHandled) tell('panic', describeUncaught(error));
+    }
+  };
+}
+
+function watchTimers(): void {
+  const note = timerReporter((ms) => tell('timer', ms));
+  const init = (_id: number, type: string, _cause: number, resource: object) => {
+    if (type === 'Timeout') note(Reflect.get(resource, '_idleTimeout'));
+  };
+  createHook({ init, trackPromises: false }).enable();
+}
+
+/** Calls a function after the callbacks of each turn of the event loop, which it keeps from waiting until then. */
+function beforeEachWait(handle: () => void): void {
+  let isDue = false;
+  /** The id of its last immediate, or 0 while that is made. */
+  let ownId = -1;
+  const run = () => {
+    isDue = false;
+    handle();
+  };
+  createHook({
+    init(id) {
+      if (ownId === 0) ownId = id;
+    },
+    before(id) {
+      if (isDue || id === ownId) return;
+      isDue = true;
+      ownId = 0;
+      runLater(run);
+    },
+    trackPromises: false,
+  }).enable();
+  // One more turn would bring this event again and again, so only the program may ask for one.
+  process.prependListener('beforeExit', () => {
+    isDue = true;
+    runLater(run).unref();
+  });
+  runLater(handle);
+}
+
+function watchStatecharts(): void {
+  let watcher: ActorWatcher | undefined;
+  onXState(Module, (actors) => {
+    if (watcher === undefined) beforeEachWait(() => watcher?.reportChanges());
+    watcher ??= new ActorWatcher({
+      contexts: (changes) => tell('contexts', changes),
+      step: (step) => tell('statechart', step),
+    });
+    watcher.watch(actors);
+  });
+}
+
+// Children get the preload from the kernel, and not from these arguments.
+process.execArgv = process.execArgv.filter((argument) => !argument.endsWith(preloadPath));
+// The exception of a worker is an event for its parent.
+if (isMainThread) watchExceptions();
+watchTimers();
+watchStatecharts();

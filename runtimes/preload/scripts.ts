@@ -1,0 +1,40 @@
+/** The scripts that run inside Node.js processes, each as one file. A build has them ready, and a checkout bundles them. */
+
+import { createRequire } from 'node:module';
+import { fileURLToPath } from 'node:url';
+import type * as Esbuild from 'esbuild';
+import { hashOfContent, nodeCache } from '../modules/program-cache.ts';
+
+/** By their paths in the folder of the runtimes. */
+export const scripts = {
+  // A program may replace these globals.
+  'node/inside': { external: ['internal/*'], banner: { js: 'const { process, Buffer } = globalThis;' } },
+  // Its size shows in a program's memory, so it must have no path of this machine. An old Node.js only has to parse it.
+  preload: {
+    minifyWhitespace: true,
+    target: 'node14',
+    banner: { js: "if (parseInt(require('process').versions.node) < 18) return;" },
+  },
+} satisfies Record<string, Esbuild.BuildOptions>;
+
+type ScriptName = keyof typeof scripts;
+const made = new Map<ScriptName, string>();
+
+/** Bundles a script from the source of the runtimes. */
+export function bundleScript(name: ScriptName, runtimes: string): string {
+  const { buildSync }: typeof Esbuild = createRequire(import.meta.url)('esbuild');
+  const entryPoints = [`${runtimes}/${name}/main.ts`];
+  const { outputFiles } = buildSync({ ...scripts[name], entryPoints, bundle: true, write: false, platform: 'node' });
+  return outputFiles[0]?.text ?? '';
+}
+
+/** Returns the real path of a script. */
+export function scriptFile(name: ScriptName): string {
+  const runtimes = fileURLToPath(new URL('..', import.meta.url));
+  if (import.meta.url.endsWith('.js')) return `${runtimes}${name}.cjs`;
+  return made.getOrInsertComputed(name, () => {
+    const text = bundleScript(name, runtimes);
+    nodeCache.write(`${hashOfContent(text)}.cjs`, text);
+    return nodeCache.path(`${hashOfContent(text)}.cjs`);
+  });
+}

@@ -206,6 +206,8 @@ export interface Self<Memory = unknown, in Note = never, Context = unknown> {
 
   /** Ties something outside the run, such as a real process, to this actor. It is released when that or the run ends. */
   own(resource: Resource): void;
+  /** Lets the fingerprint cover a text that is in no message, such as what a real program has printed. */
+  addToFingerprint(text: string): void;
 
   readonly disk: Disk<Note>;
   readonly processor: Processor<Note>;

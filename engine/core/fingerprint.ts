@@ -6,9 +6,10 @@ import { finalizeHash, mixHash } from '../hash/hash.ts';
 import type { ActorSlot, AddressLink, ForwardingPath } from './actor-slot.ts';
 import type { Envelope } from './envelope.ts';
 
-/** Distinguishes sent messages from received ones. */
+/** Distinguishes sent messages from received ones, and both from texts. */
 const sentTag = 0x5e47;
 const receivedTag = 0x2ece;
+const textTag = 0x7e47;
 
 /** The body that was hashed last, with its hash: a message that is sent to many or passed on is not hashed again. */
 let lastBody: unknown;
@@ -54,6 +55,11 @@ export function hashReceived(slot: ActorSlot, envelope: Envelope, nowUs: number)
   addToChain(slot, receivedTag, envelope.digest, nowUs);
   lastBody = envelope.body;
   lastHash = envelope.bodyHash;
+}
+
+/** Adds a text that is in no message to an actor's hash chain. */
+export function hashText(slot: ActorSlot, text: string, nowUs: number): void {
+  addToChain(slot, textTag, textHash(text), nowUs);
 }
 
 function addToChain(slot: ActorSlot, directionTag: number, digest: number, nowUs: number): void {

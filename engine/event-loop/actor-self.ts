@@ -22,6 +22,7 @@ import { endStream, pushStream } from '../bus/server-stream.ts';
 import { ActorInstance, type ActorSlot, type FamilyMember } from '../core/actor-slot.ts';
 import type { EngineCore } from '../core/engine-core.ts';
 import { SEND } from '../core/envelope.ts';
+import { hashText } from '../core/fingerprint.ts';
 import { type MachineProcessor, processorOf } from '../core/machine-processor.ts';
 import type { Machine } from '../core/machines.ts';
 import { Timer } from '../core/queued-event.ts';
@@ -91,6 +92,10 @@ class ActorSelf extends ActorInstance implements Self<unknown, unknown> {
   own(resource: Resource): void {
     this.resources = [...(this.resources ?? []), resource];
     if (this.core.settings.isLive) resource.noteLive?.();
+  }
+
+  addToFingerprint(text: string): void {
+    if (this.core.settings.isFingerprinting) hashText(this.slot, text, this.core.nowUs);
   }
 
   now(): number {

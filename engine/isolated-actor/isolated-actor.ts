@@ -332,6 +332,9 @@ export class IsolatedActor implements ChartInstance, Self<unknown, unknown> {
     this.#resources.push(resource);
   }
 
+  /** It has no fingerprint. */
+  addToFingerprint(): void {}
+
   /** Releases what it owns outside the run. */
   release(): void {
     for (const resource of this.#resources) resource.release();

@@ -144,9 +144,11 @@ export function mountTable(config: ContainerConfig): string {
 
 /** Returns whether a path is in /proc or /sys. Programs read those for their metrics, and go on if a file is missing. */
 export function isKernelFile(path: string): boolean {
-  // A node without SELinux lacks its folder, for which every tool of coreutils looks.
-  return /^\/(proc|sys)\//.test(path) && path !== '/sys/fs/selinux';
+  return /^\/(proc|sys)\//.test(path) && !oftenAbsent.includes(path);
 }
+
+/** Most real nodes lack these too. Every tool of coreutils looks for the first, and Node.js for the others. */
+const oftenAbsent = ['/sys/fs/selinux', '/proc/version_signature', '/sys/devices/system/cpu/cpu0/tsc_freq_khz'];
 
 /** Returns the directory of a path. */
 export function parentOf(path: string): string {

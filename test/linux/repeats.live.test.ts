@@ -4,11 +4,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { keptOf, SavedState } from '../../engine/saved-state.ts';
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
 import { withBeginnings } from '../../lab/runs/trial/trial-job.ts';
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
+import { StepOutput } from '../../runtimes/process/output.ts';
 import { parseStory } from '../../story/parse-story.ts';
 import { eventually } from '../hosts/eventually.ts';
 import { hasImages } from './images/has-images.ts';
@@ -49,6 +50,20 @@ describe.skipIf(!hasImages)('a run with real programs', { timeout: 120_000 }, ()
     expect(order).toMatch(/^[abc]{60}$/);
     expect(play(1)).toEqual(play(1));
     expect(play(2)[0]).not.toContain(order);
+  });
+
+  test('has another fingerprint if only its log differs, as it might on another machine', () => {
+    const fingerprint = () => {
+      using pods = new LinuxPods({ fingerprint: true });
+      pods.run('echo a');
+      return pods.cluster.engine.fingerprint();
+    };
+    const usual = fingerprint();
+    const { add } = StepOutput.prototype;
+    using _ = vi.spyOn(StepOutput.prototype, 'add').mockImplementation(function (this: StepOutput, stream, text) {
+      add.call(this, stream, text.toUpperCase());
+    });
+    expect(fingerprint()).not.toBe(usual);
   });
 
   test('is the same if it goes back to a checkpoint again and again, which leaves no process behind', () => {

@@ -38,8 +38,10 @@ const mapFlags = {
 const remapFlags = { mayMove: 1, fixed: 2 } as const;
 const allProtections = 7;
 const noMemory = 'Cannot allocate memory';
-/** MADV_DONTNEED and MADV_FREE */
-const discarding = [4, 8];
+/** MADV_DONTNEED */
+const discards = 4;
+/** MADV_FREE fails as on old kernels, and allocators then discard. Redis on arm64 would test it with `/proc/self/smaps`. */
+const freesLazily = 8;
 const removes = 9;
 /** MADV_DONTFORK, MADV_DOFORK, MADV_WIPEONFORK and MADV_KEEPONFORK */
 const forkAdvice: Readonly<Record<number, Mapping['inChild']>> = {
@@ -100,9 +102,9 @@ export const memoryCalls: ProcessCalls = {
   mremap: remap,
   madvise(k, start, length, advice) {
     const { space } = k.process;
-    if (advice >>> 0 > lastAdvice) fail('Invalid argument');
+    if (advice >>> 0 > lastAdvice || advice === freesLazily) fail('Invalid argument');
     const range = mappedRange(k, start, length);
-    if (discarding.includes(advice)) k.processor.discard(k.thread, range);
+    if (advice === discards) k.processor.discard(k.thread, range);
     else if (advice in forkAdvice)
       replaceMappings(space, range, (parts) => parts.map((one) => ({ ...one, inChild: forkAdvice[advice] })));
     else if (advice === removes)

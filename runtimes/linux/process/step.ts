@@ -216,6 +216,7 @@ export class LinuxStep implements Supervisor {
     const state = this.#state;
     const isKilled = this.#kernel.finish();
     this.#output.log(process);
+    for (const { text } of this.#output.parts) process.actor.addToFingerprint(text);
     for (const command of state.commands.values()) {
       const status = command.process?.status;
       if (status === undefined) continue;

@@ -28,6 +28,17 @@ describe('a root folder', () => {
     expect(readImage(join(folder, 'copy'), 'app').digest).toBe(readImage(root, 'app').digest);
   });
 
+  test('is refused if its shell is for the other architecture', () => {
+    const rootFor = (arch: string) => {
+      const root = writeFiles(join(folderWithCache(), 'root'), { 'bin/sh': '' });
+      cpSync(join(import.meta.dirname, '../../../test/linux/fixed-machine', arch, 'probe'), join(root, 'bin/sh'));
+      return root;
+    };
+    expect(readImage(rootFor(process.arch), 'app').layers).toHaveLength(1);
+    const other = rootFor(process.arch === 'x64' ? 'arm64' : 'x64');
+    expect(() => readImage(other, 'app')).toThrow(/its programs are for (arm64|x86-64), and .*\n.*--platform linux/);
+  });
+
   test('must exist, and must not have the cache in it', () => {
     const folder = folderWithCache();
     expect(() => readImage(join(folder, 'none'), 'app')).toThrow(/no such file or folder\n.*write docker, \//);

@@ -2,8 +2,10 @@
 
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import type { ImageFiles } from '../../../kernel/files/image-files.ts';
+import { parseElf } from '../../../kernel/processes/elf-files.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { dockerSource, type ImageOrigin, machineSource } from '../../modules/addon-module.ts';
+import { architecture, architectures } from '../processors/own-architecture.ts';
 import { isOciLayout, readArchive } from './archive.ts';
 import { readDockerImage } from './docker.ts';
 import { findLayer } from './layer-cache.ts';
@@ -25,6 +27,7 @@ export function readImage(given: string, image: string): ImageOrigin {
   const stored = source === machineSource ? machineImage() : storedImageOf(source, given, image);
   const { digest, layers, config } = stored;
   const { files } = open(stored, source);
+  if (source !== machineSource) checkShell(files, given);
   const defaults = {
     entrypoint: config.Entrypoint ?? [],
     cmd: config.Cmd ?? [],
@@ -32,6 +35,19 @@ export function readImage(given: string, image: string): ImageOrigin {
     files: { '/etc/passwd': textAt(files, '/etc/passwd'), '/etc/group': textAt(files, '/etc/group') },
   };
   return { source, image, digest, layers, defaults };
+}
+
+/** A root folder names no platform, but its shell has one. @throws InputError */
+function checkShell(files: ImageFiles, file: string): void {
+  const source = followPath(files, '/bin/sh')?.source;
+  const shell = source === undefined ? Buffer.alloc(0) : readFileSync(source);
+  const { machine } = parseElf((at, size) => shell.subarray(at, at + size)) ?? {};
+  if (machine === undefined || machine === architecture.elfMachine) return;
+  const { name = 'another architecture' } =
+    Object.values(architectures).find((one) => one.elfMachine === machine) ?? {};
+  const what = `its programs are for ${name}, and this machine runs only those for ${architecture.name}`;
+  const fix = `build it with --platform ${architecture.platform}, or use a machine of its architecture`;
+  throw new InputError([{ file, what, fix }]);
 }
 
 function realPathOf(path: string): string {

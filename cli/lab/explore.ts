@@ -26,7 +26,7 @@ import { printReach, printSilentRuns } from './exploration-reach.ts';
 import { jobsArg, parseJobs } from './seeds.ts';
 import { stderrStatus } from './status-line.ts';
 import { describeSearch, exitCodeOfSearch } from './verdict.ts';
-import { parseWorkers, workersArgs } from './workers-options.ts';
+import { checkRunsHere, parseWorkers, workersArgs } from './workers-options.ts';
 
 /** The parsed options of the command. */
 interface ExploreOptions extends ExplorationLimits {
@@ -103,6 +103,8 @@ export const command = defineCommand({
         '--faults is only for a search in your own workloads',
         'remove it, or name a story with pods',
       );
+    if (options.isShrinking && world.aim === 'kubernetes')
+      checkRunsHere(world.preparedStory.story, 'shrinking a failure of Kubernetes', 'add --no-shrink');
     const gaps = parseGapComponents(repeatedValues(rawArgs, 'never-seen'), world.preparedStory.story);
     return runWithLog(args, { fields: { exploration: options.out }, secrets: secretsOf(args) }, ({ log }) =>
       runExploration(world, { ...options, gaps, log }),

@@ -137,8 +137,8 @@ async function playAll(combinations: readonly Combination[], options: Combinatio
       return;
     }
     // Each combination is a lab of its own, and the workers take turns.
-    const { runSeedsOnWorkers } = await import('../../lab/runs/workers/run-on-workers.ts');
-    const lab = { ...options.workers, signal, onNotice: (text: string) => progress.printNotice(text) };
+    const { runSeedsOnWorkers, withoutRepeats } = await import('../../lab/runs/workers/run-on-workers.ts');
+    const lab = { ...options.workers, signal, onNotice: withoutRepeats((text) => progress.printNotice(text)) };
     const missingSeeds = (story: number) => seedsOf(range, (seed) => isKnown(story, seed));
     await Promise.all(
       tasks.map((job, i) => runSeedsOnWorkers(job, missingSeeds(i), { ...lab, onTrial: (trial) => keep(i, trial) })),

@@ -47,7 +47,7 @@ import { StatusLine, stderrStatus } from './status-line.ts';
 import { checkSingleStudy, writeSingleStudy } from './study-files.ts';
 import { parseStudyOptions, type StudyOptions, studyArgs } from './study-options.ts';
 import { describeResult, exitCodeOfLab } from './verdict.ts';
-import { parseWorkers, workersArgs } from './workers-options.ts';
+import { checkRunsHere, parseWorkers, workersArgs } from './workers-options.ts';
 
 /** The parsed options of the command. */
 interface LabRunOptions {
@@ -142,6 +142,7 @@ export const command = defineCommand({
     }
     checkSingleStudy(study);
     const script = loadStory(args._, { set });
+    if (options.reports.length > 0) checkRunsHere(script.story, '--report', 'omit it');
     const gaps = parseGapComponents(options.gaps, script.story);
     printStoryWarnings(script);
     // The command that repeats a seed must check no more than this run does.

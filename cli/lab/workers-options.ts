@@ -1,6 +1,9 @@
 /** The options that send a lab or an exploration to lab workers. */
 
 import type { LabWorkers } from '../../lab/runs/workers/run-on-workers.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import { findImageProblem, readImagesForOthers } from '../../runtimes/linux/modules.ts';
+import type { Story } from '../../story/format/story.ts';
 import { operatorNatsOptions } from '../nats/operator-options.ts';
 import { type NatsArgs, natsArgs } from '../nats/options.ts';
 import { UsageError } from '../shared/arguments.ts';
@@ -17,9 +20,23 @@ export function workersArgs(what: string) {
   });
 }
 
-/** NATS_URL alone does not send a lab to workers: it is there for clusters of several hosts. */
+/**
+ * Returns the workers of a command, which from then on can read stories with images that only they can run. NATS_URL
+ * alone does not send a lab to workers: it is there for clusters of several hosts.
+ */
 export function parseWorkers(args: NatsArgs, included: readonly string[], command: string): LabWorkers | undefined {
-  if (args.nats !== undefined) return { nats: operatorNatsOptions(args, command, 'labs'), included };
+  if (args.nats !== undefined) {
+    readImagesForOthers();
+    return { nats: operatorNatsOptions(args, command, 'labs'), included };
+  }
   if (included.length === 0) return undefined;
   throw new UsageError('--include needs --nats', 'add --nats URL, or omit it');
+}
+
+/** Refuses a part of a lab that workers cannot do for it, unless this machine can run the story. @throws InputError */
+export function checkRunsHere({ cluster }: Story, part: string, otherwise: string): void {
+  const problem = findImageProblem(cluster?.addons);
+  if (problem === undefined) return;
+  const what = `${part} needs runs on this machine, but ${problem.what}`;
+  throw new InputError([{ file: problem.file, what, fix: `${otherwise}, or ${problem.fix}` }]);
 }

@@ -9,7 +9,7 @@ import { basename } from 'node:path';
 import type { Addon } from '../../actors/addons/addon.ts';
 import { addonsOfModule } from '../../cluster/addons/load-addons.ts';
 import { listWords } from '../../protocol/text/lists.ts';
-import { optionOf, readImagesOf } from '../../runtimes/linux/modules.ts';
+import { checkMachine, optionOf, readImagesOf } from '../../runtimes/linux/modules.ts';
 import {
   type AddonModule,
   isNamedSource,
@@ -47,9 +47,14 @@ export function checkAddons({ frame }: ClusterDocument, own: readonly AddonModul
   throw refuse(`${uses([changed])}, but ${other.file} has the hash ${other.hash}`, fix);
 }
 
-/** Returns a host's modules with the files that the images of its cluster include, and with its real images. @throws InputError */
+/**
+ * Returns a host's modules with the files that the images of its cluster include, and with its real images.
+ *
+ * @throws InputError, also if this machine cannot run the real images of the cluster
+ */
 export function withIncludedFiles({ frame }: ClusterDocument, own: readonly AddonModule[]): AddonModule[] {
   const { addons = [] } = frame;
+  for (const { linux } of addons) if (linux !== undefined) checkMachine(linux);
   return own.flatMap((module) =>
     module.isImageSource ? readImagesOf(module.file, addons).map(([, read]) => read) : withIncludeOf(addons, module),
   );

@@ -4,7 +4,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import type { Addon } from '../../actors/addons/addon.ts';
-import { InputError } from '../../protocol/text/input-error.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import {
   type AddonModule,
@@ -21,16 +21,37 @@ import { findImage, findTracingProblem, linuxProgram, readImage } from './images
 /** By hash and name. */
 const loaded = new Map<string, Addon>();
 
+/** Whether this process reads images for other machines, and so need not be able to run them. */
+let isForOthers = false;
+
+/** Lets this process read stories with real images on any machine. A run in it is refused when a container starts. */
+export function readImagesForOthers(): void {
+  isForOthers = true;
+}
+
+function problemOf({ image, arch = process.arch }: Pick<ImageOrigin, 'image' | 'arch'>): Mistake | undefined {
+  const problem =
+    arch === process.arch
+      ? findTracingProblem()
+      : { what: `the image is for ${arch}, and this machine has ${process.arch}`, fix: `use a machine with ${arch}` };
+  return problem && { file: image, ...problem };
+}
+
+/** Returns why this machine cannot run the real images among some modules, even if it has them. */
+export function findImageProblem(modules: readonly AddonModule[] = []): Mistake | undefined {
+  return modules.map(({ linux }) => linux && problemOf(linux)).find((problem) => problem !== undefined);
+}
+
 /** @throws InputError */
-function checkMachine(image: string): void {
-  const problem = findTracingProblem();
-  if (problem !== undefined) throw new InputError([{ file: image, ...problem }]);
+export function checkMachine(origin: Pick<ImageOrigin, 'image' | 'arch'>): void {
+  const problem = problemOf(origin);
+  if (problem !== undefined) throw new InputError([problem]);
 }
 
 /** Returns the module of an image, which it unpacks, and may pull. Its only program is `names[0]`. @throws InputError */
 export function readLinuxModule(source: string, image: string): AddonModule {
-  checkMachine(image);
-  const linux = readImage(source, image);
+  if (!isForOthers) checkMachine({ image });
+  const linux = { arch: process.arch, ...readImage(source, image) };
   const names = [`${linuxPrefix}${image}`];
   const hash = hashOfContent(`${image} ${linux.digest}`);
   return { file: linux.source, linux, sources: [], hash, components: [], names, programs: names };
@@ -41,18 +62,19 @@ export function linuxAddonOf(module: AddonModule): Addon {
   const [name = ''] = module.names;
   checkConsent([module]);
   return loaded.getOrInsertComputed(`${module.hash} ${name}`, () => {
-    const image = openImage(module.linux as ImageOrigin);
-    return { name, programs: [linuxProgram(name, () => image)] };
+    const origin = module.linux as ImageOrigin;
+    let image = isForOthers ? undefined : openImage(origin);
+    return { name, programs: [linuxProgram(name, () => (image ??= openImage(origin)))] };
   });
 }
 
 function openImage(origin: ImageOrigin): LinuxImage {
-  checkMachine(origin.image);
+  checkMachine(origin);
   const image = findImage(origin);
   if (image !== undefined) return image;
   const refuse = (what: string, fix: string) => new InputError([{ file: origin.image, what, fix }]);
   if (origin.source !== machineSource) throw refuse("this image is not in Troupe's cache", 'start the run again');
-  const what = 'runs the programs of the machine that has read the story, and this one has other packages or accounts';
+  const what = 'its programs are those of the machine that read the story, and this one has other packages or accounts';
   throw refuse(what, 'install the same packages on both, or name an archive in place of /');
 }
 

@@ -60,6 +60,8 @@ export interface ImageOrigin {
   readonly digest: string;
   /** The digests of its uncompressed layers, from the lowest. */
   readonly layers: readonly string[];
+  /** The architecture on which its programs run, as `process.arch` names it. */
+  readonly arch?: string;
   /** What it gives a workload that does not set these fields. */
   readonly defaults: Pick<ContainerProgram, 'entrypoint' | 'cmd' | 'user' | 'files'>;
 }

@@ -94,6 +94,7 @@ export const subjects: Readonly<Record<string, readonly string[]>> = {
     'cli/trace/addons.ts',
   ],
   'test/linux/node.live.test.ts': ['runtimes/linux', 'runtimes/preload', 'story/assumptions'],
+  'test/linux/other-machines.live.test.ts': ['lab/runs/workers', 'runtimes/linux/modules.ts'],
   'test/linux/repeats.live.test.ts': ['kernel/processes', 'runtimes/linux', 'story/play'],
   'test/linux/servers-guestbook.live.test.ts': ['examples/guestbook', 'runtimes/linux'],
   'test/linux/servers.live.test.ts': ['runtimes/linux', 'runtimes/process', 'kernel'],

@@ -1,5 +1,6 @@
 /** Runs an exploration for some time, or a number of runs, on several cores or on lab workers. */
 
+import { findImageProblem } from '../../../runtimes/linux/modules.ts';
 import { hasFailed } from '../../../story/verdict.ts';
 import { PoolEnded, TrialPool } from '../trial/pool.ts';
 import type { Trial } from '../trial/run-trial.ts';
@@ -19,7 +20,7 @@ export interface JobPlayer {
 export interface ExploreOptions {
   /** Number of parallel runs on this machine. With one, the same seed gives the same exploration. */
   readonly jobs: number;
-  /** Plays the runs of the search in place of this machine, `parallel` at a time. */
+  /** Plays the runs of the search in place of this machine, `parallel` at a time. If this one cannot, it plays all. */
   readonly workers?: (JobPlayer & { readonly parallel: number }) | undefined;
   /** The seed of the first cluster; 1 by default. */
   readonly firstSeed?: number;
@@ -53,8 +54,9 @@ export async function explore(base: BaseStory, explorer: Explorer, options: Expl
     onFinding,
   } = options;
   const pool = new TrialPool({ parallel: workers === undefined ? jobs : 1, signal });
+  const home = workers !== undefined && findImageProblem(base.preparedStory.story.cluster?.addons) ? workers : pool;
   let world = base;
-  const replay: Replay = (candidate) => pool.play(replayOf(world, candidate), candidate.seed);
+  const replay: Replay = (candidate) => home.play(replayOf(world, candidate), candidate.seed);
   const run = async (player: JobPlayer, drawn: ScheduleCandidate) => {
     let trial = await player.play(jobOf(world, drawn), drawn.seed);
     const { activity, nemesis } = trial;
@@ -76,7 +78,7 @@ export async function explore(base: BaseStory, explorer: Explorer, options: Expl
   };
   try {
     // The first run has no faults. What it does is not new in later runs.
-    const calm = await run(pool, { schedule: [], seed: firstSeed, isWhole: true });
+    const calm = await run(home, { schedule: [], seed: firstSeed, isWhole: true });
     if (!hasFailed(calm)) checkSubjects(world, calm);
     world = withAwaited(world, calm);
     if (explorer.workloads !== undefined) {

@@ -2,9 +2,10 @@
 
 import { PoolEnded } from '../trial/pool.ts';
 import type { Trial } from '../trial/run-trial.ts';
-import type { TrialJob } from '../trial/trial-job.ts';
+import type { JobRun, TrialJob } from '../trial/trial-job.ts';
 import { WorkerProcess } from '../trial/worker-process.ts';
-import { runSeedsOnWorkers, type WorkersOptions } from '../workers/run-on-workers.ts';
+import { runSeedsOnWorkers, type WorkersOptions, withoutRepeats } from '../workers/run-on-workers.ts';
+import { WorkerVerdicts } from '../workers/worker-register.ts';
 import type { JobPlayer } from './explore.ts';
 
 interface WaitingRun {
@@ -19,18 +20,14 @@ export class WorkerBatches implements JobPlayer {
   readonly parallel = 64;
   readonly #options: Omit<WorkersOptions, 'onTrial'>;
   readonly #waiting: WaitingRun[] = [];
-  /** It plays the proofs of all batches. */
+  /** The first run, with its fingerprint. It is seed 0 of every batch, by which a new worker proves itself. */
+  #proof: JobRun | undefined;
   readonly #prover = new WorkerProcess();
   #playing: Promise<void> = Promise.resolve();
 
   constructor(options: Omit<WorkersOptions, 'onTrial'>) {
-    const told = new Set<string>();
-    const onNotice = (text: string) => {
-      if (!told.has(text)) options.onNotice(text);
-      told.add(text);
-    };
     const player = { play: (job: TrialJob, seed: number) => this.#prover.play(job, seed), end: () => {} };
-    this.#options = { ...options, onNotice, player };
+    this.#options = { ...options, onNotice: withoutRepeats(options.onNotice), player, verdicts: new WorkerVerdicts() };
   }
 
   play(job: TrialJob, seed: number): Promise<Trial> {
@@ -48,13 +45,22 @@ export class WorkerBatches implements JobPlayer {
 
   async #playBatch(): Promise<void> {
     const batch = this.#waiting.splice(0);
-    const runs = batch.map(({ job: { script, ...options }, seed }) => {
-      const { story, end, expect } = script.story;
-      return { options, seed, steps: { story, end, expect }, applied: script.manifests.applied };
+    const first = batch[0] as WaitingRun;
+    this.#proof ??= runOf({
+      ...first,
+      job: { ...first.job, script: { ...first.job.script, skipsFingerprint: false } },
     });
-    const onTrial = (trial: Trial) => batch[Number(trial.seed)]?.resolve(trial);
-    const job = { ...(batch[0] as WaitingRun).job, runs };
-    const error = await runSeedsOnWorkers(job, batch.keys(), { ...this.#options, onTrial }).catch((one) => one);
+    const job = { ...first.job, runs: [this.#proof, ...batch.map(runOf)] };
+    const seeds = batch.map((_, i) => i + 1);
+    const onTrial = (trial: Trial) => batch[Number(trial.seed) - 1]?.resolve(trial);
+    const error = await runSeedsOnWorkers(job, seeds, { ...this.#options, onTrial }).catch((one) => one);
     for (const { reject } of batch) reject(error ?? new PoolEnded('the exploration has ended'));
   }
+}
+
+function runOf({ job: { script, ...options }, seed }: WaitingRun): JobRun {
+  const { story, end, expect } = script.story;
+  const { skipsFingerprint = false, trustsPrograms = false } = script;
+  const settings = { skipsFingerprint, trustsPrograms };
+  return { options, settings, seed, steps: { story, end, expect }, applied: script.manifests.applied };
 }

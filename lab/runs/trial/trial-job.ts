@@ -24,11 +24,14 @@ export interface TrialJob
   readonly beginning?: SharedBeginning | undefined;
   /** Makes each seed of the job the index of one of these runs, so that a lab can play many stories. */
   readonly runs?: readonly JobRun[];
+  /** Whether it comes from another machine. If its programs cannot run here, it is refused, and has no failed trial. */
+  readonly isSent?: boolean;
 }
 
 /** What one run of a job has in place of the job's own. */
 export interface JobRun {
   readonly options: Omit<TrialJob, 'script' | 'runs'>;
+  readonly settings: Pick<PreparedStory, 'skipsFingerprint' | 'trustsPrograms'>;
   readonly seed: number;
   readonly steps: { readonly [Field in 'story' | 'end' | 'expect']: Story[Field] };
   readonly applied: PreparedStory['manifests']['applied'];

@@ -18,7 +18,8 @@ export class TrialPlayer {
     if (run !== undefined) {
       const story = { ...job.script.story, ...run.steps } as Story;
       const manifests = { ...job.script.manifests, applied: run.applied };
-      return { ...this.play({ ...run.options, script: { ...job.script, story, manifests } }, run.seed), seed };
+      const script = { ...job.script, ...run.settings, story, manifests };
+      return { ...this.play({ ...run.options, script }, run.seed), seed };
     }
     const script = { ...job.script, seed };
     if (job.beginning === undefined || !canStartLate(script)) return runTrial(script, job);

@@ -2,10 +2,11 @@
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { heapOptions } from '../../../engine/process/heap-limit.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
 import type { PodHistory } from '../../../story/play/pod-history.ts';
 import { reasonOfText } from './reasons.ts';
 import type { Trial } from './run-trial.ts';
-import type { TrialJob, WorkerMessage } from './worker.ts';
+import type { JobRefusal, TrialJob, WorkerMessage } from './worker.ts';
 
 /** The module of the worker beside this one, in the sources or the build. */
 const workerModule = new URL(import.meta.url.replace(/worker-process(?=\.\w+$)/, 'worker'));
@@ -21,7 +22,7 @@ export class WorkerProcess {
     this.#running();
   }
 
-  /** Runs a seed. If the process ends meanwhile, the trial counts as failed. */
+  /** Runs a seed. If the process ends meanwhile, the trial counts as failed. @throws InputError, as `isSent` says */
   play(job: TrialJob, seed: Trial['seed']): Promise<Trial> {
     const worker = this.#running();
     if (this.#job !== job) sendToWorker(worker, { ...job, onRotated: undefined });
@@ -63,11 +64,12 @@ function isAlive({ connected, exitCode, signalCode }: ChildProcess): boolean {
 }
 
 function runSeed(worker: ChildProcess, seed: Trial['seed'], { onRotated }: TrialJob): Promise<Trial> {
-  return new Promise((resolve) => {
-    const handleTrial = (trial: Trial | PodHistory) => {
+  return new Promise((resolve, reject) => {
+    const handleTrial = (trial: Trial | PodHistory | JobRefusal) => {
       if ('rotations' in trial) return onRotated?.(trial);
       worker.off('exit', handleExit).off('message', handleTrial);
-      resolve(trial);
+      if ('mistakes' in trial) reject(new InputError(trial.mistakes));
+      else resolve(trial);
     };
     const handleExit = (code: number | null, signal: string | null) => {
       worker.off('message', handleTrial);

@@ -52,7 +52,7 @@ export function unpackJob(bytes: Uint8Array, folder: string): { job: TrialJob; i
     writeFileSync(file, content);
   }
   if (files.size > 0) linkOwnPackage(folder);
-  return { job: { ...job, script: withPaths(job.script, (path) => join(folder, path)) }, images };
+  return { job: { ...job, isSent: true, script: withPaths(job.script, (path) => join(folder, path)) }, images };
 }
 
 /** Returns a story whose trials look for their files elsewhere. */

@@ -7,6 +7,8 @@ import { serialize } from 'node:v8';
 import { gzipSync } from 'node:zlib';
 import type { JetStreamManager } from '@nats-io/jetstream';
 import type { NatsConnection } from 'nats';
+import { InputError, type Mistake } from '../../../protocol/text/input-error.ts';
+import { checkMachine } from '../../../runtimes/linux/modules.ts';
 import { verdictOf } from '../../../story/verdict.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import type { TrialJob } from '../trial/worker.ts';
@@ -35,6 +37,8 @@ const retryMs = 500;
 const lossesMax = 3;
 /** A seed that was handed out this often ends the workers themselves, and is not played again. */
 const deliveriesMax = 10;
+/** A proof that could not be played this often will never be. At first the job may still be on its way to NATS. */
+const proofsMax = 100;
 
 /** What a worker needs to join a lab. */
 export interface JoinContext {
@@ -63,6 +67,10 @@ export class JoinedLab {
   #job: TrialJob | undefined;
   #reply: ReportReply | undefined;
   #proof: TrialProof | undefined;
+  #isProving = false;
+  #failedProofs = 0;
+  /** Why this machine cannot run the lab's programs. */
+  #problem: Mistake | undefined;
   #played = 0;
   readonly #deliveries = new Set<Promise<void>>();
 
@@ -76,7 +84,7 @@ export class JoinedLab {
 
   /** Whether this worker may play its seeds. */
   get isOpen(): boolean {
-    return this.#reply?.is === 'admitted' && !this.signal.aborted;
+    return this.#reply?.is === 'admitted' && this.#problem === undefined && !this.signal.aborted;
   }
 
   get isRefused(): boolean {
@@ -87,7 +95,7 @@ export class JoinedLab {
   async follow(): Promise<void> {
     while (!this.signal.aborted && !this.isRefused) {
       // While the lab or NATS is away, this worker goes on with what it has.
-      await this.#report().catch(() => {});
+      await this.#report().catch((error: unknown) => this.#noteProblem(error));
       const ms = this.isOpen ? reportMs : askMs;
       await sleep(ms, undefined, { signal: this.signal }).catch(() => {});
     }
@@ -107,7 +115,7 @@ export class JoinedLab {
   async play(queued: QueuedSeed, player: SeedPlayer): Promise<void> {
     if (!this.isOpen || this.#job === undefined || this.#reply?.is !== 'admitted') return queued.giveBack();
     const renewal = setInterval(() => queued.renew(), this.#reply.redeliverMs / 3);
-    const trial = await this.#playQueued(this.#job, queued, player);
+    const trial = await this.#playQueued(this.#job, queued, player).catch((error: unknown) => this.#noteProblem(error));
     const delivery = (trial === undefined ? Promise.resolve(false) : this.#deliver(trial)).then((isDelivered) => {
       clearInterval(renewal);
       if (isDelivered) queued.confirm();
@@ -136,28 +144,49 @@ export class JoinedLab {
   }
 
   async #report(): Promise<void> {
-    const report = { ...this.#context.report, ...(this.#proof !== undefined && { proof: this.#proof }) };
-    const reply = await this.#send(report);
+    const reply = await this.#send({
+      ...this.#context.report,
+      ...(this.#proof !== undefined && { proof: this.#proof }),
+      ...(this.#problem !== undefined && { problem: this.#problem }),
+    });
     const isFirst = this.#reply?.is !== reply.is;
     if (reply.is === 'refused') {
       this.#context.onNotice(`lab ${this.#lab} rejected this worker: it ${reply.what}\n    fix: ${reply.fix}`);
     }
-    if (reply.is === 'admitted' || reply.is === 'proof wanted') {
-      this.#job ??= await this.#fetchJob();
-    }
+    if (reply.is === 'admitted') this.#job ??= await this.#fetchJob();
     if (reply.is === 'admitted' && isFirst) this.#context.onNotice(`running ${this.#name(reply.host)}`);
     this.#reply = reply;
-    if (reply.is === 'proof wanted' && this.#job !== undefined) {
-      const player = this.#context.makePlayer();
-      const trial = await this.#playAndStop(this.#job, reply.seed, player);
-      player.end();
+    // The reports go on meanwhile, so the lab knows that it has a worker to wait for.
+    if (reply.is === 'proof wanted' && (this.#proof ?? this.#problem) === undefined && !this.#isProving)
+      void this.#prove(reply.seed);
+  }
+
+  async #prove(seed: number): Promise<void> {
+    this.#isProving = true;
+    const player = this.#context.makePlayer();
+    try {
+      this.#job ??= await this.#fetchJob();
+      this.signal.throwIfAborted();
+      const trial = await this.#playAndStop(this.#job, seed, player);
       if (!this.signal.aborted) this.#proof = proofOf(trial);
+    } catch (error) {
+      this.#noteProblem(error);
+      if (++this.#failedProofs >= proofsMax) this.#problem ??= { file: 'the story', what: (error as Error).message };
+    } finally {
+      player.end();
+      this.#isProving = false;
     }
+  }
+
+  /** Keeps what the lab has to be told. Any other error, such as one of NATS, may be gone at the next attempt. */
+  #noteProblem(error: unknown): undefined {
+    if (error instanceof InputError) this.#problem ??= error.mistakes[0];
   }
 
   async #fetchJob(): Promise<TrialJob> {
     const { connection, onNotice } = this.#context;
     const { job, images } = unpackJob(await this.#queue.readJob(), this.#folder);
+    for (const { linux } of job.script.story.cluster?.addons ?? []) if (linux !== undefined) checkMachine(linux);
     await fetchImages(images, this.#folder, async (request) => {
       this.signal.throwIfAborted();
       if (request.offset === 0) onNotice(`fetching the layer ${request.layer}`);
@@ -193,9 +222,7 @@ export class JoinedLab {
   async #playAndStop(job: TrialJob, seed: number, player: SeedPlayer): Promise<Trial> {
     const end = () => player.end();
     this.signal.addEventListener('abort', end);
-    const trial = await player.play(job, seed);
-    this.signal.removeEventListener('abort', end);
-    return trial;
+    return player.play(job, seed).finally(() => this.signal.removeEventListener('abort', end));
   }
 
   /** Sends a result until the lab confirms it. Returns false where the lab or this worker has ended before. */

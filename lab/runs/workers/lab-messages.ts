@@ -10,6 +10,7 @@
  */
 
 import type { CodeVersion } from '../../../engine/process/code-version.ts';
+import type { Mistake } from '../../../protocol/text/input-error.ts';
 import type { TrialProof } from './trial-proof.ts';
 
 /** The version of these messages. Every version can read `format` in a report, and a refusal. */
@@ -28,6 +29,8 @@ export interface WorkerReport {
   readonly platform: Platform;
   /** Present once the lab has asked for it. */
   readonly proof?: TrialProof;
+  /** Present once it has found that it cannot run the lab's programs. */
+  readonly problem?: Mistake;
   /** Whether this is its last report. */
   readonly isLeaving?: boolean;
 }
@@ -55,7 +58,14 @@ export type ReportReply =
   | { readonly is: 'undecided' }
   /** The worker plays this seed, and reports the proof. */
   | { readonly is: 'proof wanted'; readonly seed: number }
-  | { readonly is: 'refused'; readonly what: string; readonly fix: string };
+  | WorkerRefusal;
+
+/** The reply to a worker that may not play. `what` is a sentence about it, without its subject. */
+export interface WorkerRefusal {
+  readonly is: 'refused';
+  readonly what: string;
+  readonly fix: string;
+}
 
 /** The reply to a worker that may play. */
 export interface WorkerAdmission {

@@ -6,6 +6,7 @@ import { deserialize } from 'node:v8';
 import { gunzipSync } from 'node:zlib';
 import type { JetStreamManager } from '@nats-io/jetstream';
 import type { Msg } from 'nats';
+import { HostsError } from '../../../deploy/nats/hosts-error.ts';
 import { jetStreamManager } from '../../../deploy/nats/kv-bucket.ts';
 import { retryWhileElecting } from '../../../deploy/nats/leader-election.ts';
 import { explainNatsError } from '../../../deploy/nats/nats-error.ts';
@@ -13,6 +14,7 @@ import { isInbox } from '../../../engine/nats/inboxes.ts';
 import { connectNats, type NatsClient, type NatsEvent, type NatsOptions } from '../../../engine/nats/nats-client.ts';
 import { currentFingerprint } from '../../../engine/process/code-version.ts';
 import { version } from '../../../engine/process/version.ts';
+import { findImageProblem } from '../../../runtimes/linux/modules.ts';
 import type { AddonModule } from '../../../runtimes/modules/addon-module.ts';
 import type { PoolOptions } from '../trial/pool.ts';
 import type { Trial } from '../trial/run-trial.ts';
@@ -27,7 +29,7 @@ import { PartJoiner } from './message-parts.ts';
 import { ResultOrder } from './result-order.ts';
 import type { SeedPlayer } from './seed-player.ts';
 import { unlessAborted } from './unless-aborted.ts';
-import { WorkerRegister } from './worker-register.ts';
+import { type AdmissionRules, WorkerRegister, type WorkerVerdicts } from './worker-register.ts';
 
 /** Options for running seeds on workers. Unlike in a pool, `onTrial` gets the trials in the order of the seeds. */
 export interface WorkersOptions extends Omit<PoolOptions, 'jobs'> {
@@ -40,12 +42,17 @@ export interface WorkersOptions extends Omit<PoolOptions, 'jobs'> {
   readonly redeliverMs?: number;
   /** Plays the seed of the proof; by default a process of this machine. */
   readonly player?: SeedPlayer;
+  /** What earlier labs with the same proof have settled. */
+  readonly verdicts?: WorkerVerdicts;
+  /** How long the lab waits for another worker once it has rejected all, in ms. */
+  readonly patienceMs?: number;
 }
 
 /** Where the workers of a lab wait, and what they get besides the story. */
 export type LabWorkers = Pick<WorkersOptions, 'nats' | 'included'>;
 
 const defaultRedeliverMs = 5_000;
+const defaultPatienceMs = 10_000;
 /** ms between two looks at the queue and the workers, if nothing happens. */
 const tickMs = 1_000;
 /** ms between two comparisons of the queue with what should be in it. */
@@ -84,6 +91,15 @@ export async function runSeedsOnWorkers(
   }
 }
 
+/** Returns an `onNotice` for several labs, which passes on each sentence only once. */
+export function withoutRepeats(onNotice: (text: string) => void): (text: string) => void {
+  const told = new Set<string>();
+  return (text) => {
+    if (!told.has(text)) onNotice(text);
+    told.add(text);
+  };
+}
+
 /** What a lab gives to its workers. */
 interface LabWork {
   readonly job: TrialJob;
@@ -115,8 +131,9 @@ class LabOnWorkers {
   #hasQueue = false;
   /** The last trouble with the queue, which is told once. */
   #trouble = '';
-  /** When there was a worker last; undefined after people were told that there is none. */
-  #workedAt: number | undefined = performance.now();
+  /** When there last was a worker that was not rejected, and whether people were told since that there is none. */
+  #workedAt = performance.now();
+  #hasHinted = false;
 
   constructor(client: NatsClient, manager: JetStreamManager, work: LabWork, options: WorkersOptions) {
     this.#client = client;
@@ -127,17 +144,20 @@ class LabOnWorkers {
     this.#redeliverMs = options.redeliverMs ?? defaultRedeliverMs;
     this.#player = options.player ?? new WorkerProcess();
     this.#remaining = work.seeds[Symbol.iterator]();
-    this.#register = new WorkerRegister({
+    const play = (seed: number) => this.#player.play(work.job, seed);
+    const rules: AdmissionRules = {
       code: { version: version(), fingerprint: currentFingerprint('lab') },
       admit: () => {
         const { consumer } = this.#queue;
         return { is: 'admitted', host: hostname(), consumer, redeliverMs: this.#redeliverMs };
       },
-      // Modules can read what no one knows of, and real programs depend on the machine.
-      isAlwaysProven: work.job.script.code.length > 0 || this.#modules.some(({ linux }) => linux !== undefined),
-      play: (seed) => this.#player.play(work.job, seed),
+      // Modules can read what no one knows of, and real processes depend on the machine.
+      isAlwaysProven: work.job.script.code.length > 0 || this.#modules.some(({ linux, node }) => linux ?? node),
+      proof: work.job.runs === undefined ? { seed: 1, name: 'seed 1' } : { seed: 0, name: 'the first run' },
+      play: findImageProblem(this.#modules) === undefined ? play : undefined,
       onNotice: options.onNotice,
-    });
+    };
+    this.#register = new WorkerRegister(rules, options.verdicts);
   }
 
   get #modules(): readonly AddonModule[] {
@@ -270,14 +290,25 @@ class LabOnWorkers {
     this.#abandoned.check().catch(() => {});
   }
 
+  /** @throws HostsError if no worker can repeat the runs */
   #lookAtWorkers(): void {
     const now = performance.now();
     if (this.#client.isConnected) this.#register.removeSilent(now);
-    if (this.#register.cores > 0) this.#workedAt = now;
-    if (this.#workedAt === undefined || now - this.#workedAt < noWorkerMs) return;
-    this.#workedAt = undefined;
-    const servers = this.#options.nats.servers.join(',').replace(/\/\/[^/@,]*@/g, '//');
-    this.#options.onNotice(`no workers yet: start one on any machine with  troupe lab worker --nats ${servers}`);
+    const { hasCandidate, hasRejectedAll } = this.#register;
+    if (hasCandidate) {
+      this.#workedAt = now;
+      this.#hasHinted = false;
+    }
+    const { nats, onNotice, patienceMs = defaultPatienceMs } = this.#options;
+    const servers = nats.servers.join(',').replace(/\/\/[^/@,]*@/g, '//');
+    const start = `troupe lab worker --nats ${servers}`;
+    if (hasRejectedAll && now - this.#workedAt > patienceMs) {
+      const fix = `fix a rejected worker as described above, or start another one with  ${start}`;
+      throw new HostsError('differs', 'this lab', 'has no worker that can repeat its runs', fix);
+    }
+    if (hasRejectedAll || this.#hasHinted || now - this.#workedAt < noWorkerMs) return;
+    this.#hasHinted = true;
+    onNotice(`no workers yet: start one on any machine with  ${start}`);
   }
 
   async #removeQueue(): Promise<void> {

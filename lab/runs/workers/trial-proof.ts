@@ -1,4 +1,4 @@
-/** The proof that a worker plays the same as the lab's own machine: the hash of the whole result of one seed. */
+/** The proof that a worker plays the same as the others: the hash of the whole result of one seed. */
 
 import { createHash } from 'node:crypto';
 import type { Trial } from '../trial/run-trial.ts';
@@ -8,6 +8,8 @@ export interface TrialProof {
   readonly digest: string;
   /** The first reason why the seed failed, for the message where the results differ. */
   readonly reason?: string;
+  /** Set if the run has not started, or has ended its process. */
+  readonly isLost?: true;
 }
 
 /** Returns the proof of a trial. Its hash covers the fingerprint, the verdicts, the measures and the coverage. */
@@ -16,5 +18,6 @@ export function proofOf(trial: Trial): TrialProof {
   return {
     digest: createHash('sha256').update(JSON.stringify(trial)).digest('hex'),
     ...(first !== undefined && { reason: first.what }),
+    ...(trial.fingerprint === '' && { isLost: true }),
   };
 }

@@ -9,6 +9,7 @@ import { jetStreamManager } from '../../../deploy/nats/kv-bucket.ts';
 import { connectNats, type NatsClient } from '../../../engine/nats/nats-client.ts';
 import { until } from '../../../engine/nats/testing/hosts.ts';
 import { hasNatsServer, NatsServer } from '../../../engine/nats/testing/server.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
 import { parseStory } from '../../../story/parse-story.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import { lostTrial } from '../trial/worker-process.ts';
@@ -283,7 +284,7 @@ describe.skipIf(!hasNatsServer).concurrent('seeds on workers', () => {
   it('are for workers on another platform that play the same', async ({ onTestFinished }) => {
     const scene = await Scene.begin(onTestFinished);
     const platform = { node: 'v1.2.3', v8: '1', arch: 'other' };
-    const lab = scene.startLab(seeds(1, 3));
+    const lab = scene.startLab(seeds(1, 3), { patienceMs: 600_000 });
     class OddPlayer extends TestPlayer {
       override async play(_: object, seed: number): Promise<Trial> {
         return { ...trialOf(seed), fingerprint: 'odd' };
@@ -295,6 +296,23 @@ describe.skipIf(!hasNatsServer).concurrent('seeds on workers', () => {
       /worker odd was rejected: it gets a different result for seed 1 than the lab's machine; it has Node v1\.2\.3 on other, /,
     );
     await scene.startWorker({ name: 'even', report: { platform } });
+    await lab.ended;
+    expect(lab.trials).toEqual(seeds(1, 3).map(trialOf));
+  });
+
+  it('are taken from a worker that can no longer run their programs', async ({ onTestFinished }) => {
+    const scene = await Scene.begin(onTestFinished);
+    class ChangedPlayer extends TestPlayer {
+      override async play(_: object, seed: number): Promise<Trial> {
+        if (seed === 1) return trialOf(seed);
+        throw new InputError([{ file: 'db', what: 'its packages have changed', fix: 'restore them' }]);
+      }
+    }
+    await scene.startWorker({ name: 'changed', cores: 1, makePlayer: () => new ChangedPlayer() });
+    const lab = scene.startLab(seeds(1, 3), { patienceMs: 600_000 });
+    const refusal = 'worker changed was rejected: it cannot run db (its packages have changed); restore them';
+    await until(() => lab.notices.includes(refusal), 'the refusal');
+    await scene.startWorker();
     await lab.ended;
     expect(lab.trials).toEqual(seeds(1, 3).map(trialOf));
   });

@@ -1,9 +1,10 @@
 /** The folders of processes in `/proc`, and the links in `/dev` that lead there: proc_pid(5). */
 
+import { decodeBytes, encodeBytes } from '../../protocol/byte-text.ts';
 import { attributesKey } from '../../protocol/files/changes.ts';
 import { pageBytes } from '../../protocol/files/pages.ts';
 import { type FileStore, formatAttributes, type Inode, removed } from '../files/inodes.ts';
-import { mappedBytes } from '../memory/address-space.ts';
+import { layout, mappedBytes } from '../memory/address-space.ts';
 import type { OpenFile } from '../open-files.ts';
 import { bitOf } from '../signal-queues.ts';
 import { socketTables } from '../sockets/socket-tables.ts';
@@ -42,9 +43,9 @@ const limitNames = `cpu time, file size, data size, stack size, core file size, 
   realtime timeout`.split(/,\s+/);
 
 const texts: Readonly<Record<string, (subject: Subject) => string>> = {
-  cmdline: ({ process, thread }) => (thread ? process.argv.map((text) => `${text}\0`).join('') : ''),
+  cmdline: describeCommandLine,
   comm: (subject) => `${nameOf(subject)}\n`,
-  environ: ({ process }) => process.env.map((text) => `${text}\0`).join(''),
+  environ: (subject) => decodeBytes(startTextsOf(subject).env),
   limits: describeLimits,
   maps: describeMappings,
   stat: describeNumbers,
@@ -147,6 +148,26 @@ function targetOf(file: OpenFile): string {
 
 function nameOf({ process, thread }: Subject): string {
   return thread?.name ?? process.executable.slice(process.executable.lastIndexOf('/') + 1).slice(0, 15);
+}
+
+/** Returns what is now where a program has found its arguments and its environment. Servers write their title there. */
+function startTextsOf({ k, process, thread }: Subject): { argv: Buffer; env: Buffer } {
+  const read = (end: number, size: number) =>
+    Buffer.from(thread === undefined ? [] : k.processor.peek(thread.id, end - size, size));
+  const bytesOf = (texts: readonly string[]) => texts.reduce((sum, text) => sum + encodeBytes(text).length + 1, 0);
+  // Above them, the stack has only the path of the program, its zero and eight more.
+  const pathEnd = layout.stackEnd - 9;
+  const envEnd = pathEnd - pageBytes + read(pathEnd, pageBytes).lastIndexOf(0) + 1;
+  const envBytes = bytesOf(process.env);
+  return { argv: read(envEnd - envBytes, bytesOf(process.argv)), env: read(envEnd, envBytes) };
+}
+
+/** As `get_mm_cmdline`: a title that has replaced the last zero of the arguments goes on to the next one. */
+function describeCommandLine(subject: Subject): string {
+  const { argv, env } = startTextsOf(subject);
+  if (argv.at(-1) === 0) return decodeBytes(argv);
+  const title = Buffer.concat([argv, env]).subarray(0, pageBytes);
+  return decodeBytes(title.subarray(0, title.indexOf(0) + 1 || undefined));
 }
 
 function stateOf({ k, process, thread }: Subject): string {

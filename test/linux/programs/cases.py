@@ -196,5 +196,15 @@ def faults():
         print(ended.returncode, ended.stderr.splitlines()[0])
 
 
+def process_titles():
+    script = """import ctypes, os, sys
+start = ctypes.c_void_p.in_dll(ctypes.CDLL(None), 'program_invocation_name')
+ctypes.memmove(start, b'x' * int(sys.argv[1]) + b'\\0', int(sys.argv[1]) + 1)
+os.system(f'cd /proc/{os.getpid()}; cat -v cmdline; echo; cat -v environ; echo')"""
+    # A title may be longer than the arguments, and then takes the place of the environment.
+    for length in ('5', '400'):
+        subprocess.run([sys.executable, '-c', script, length], env={'ROOM': 300 * '.'})
+
+
 sys.stdout.reconfigure(line_buffering=True)
 globals()[sys.argv[1]]()

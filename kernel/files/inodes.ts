@@ -37,6 +37,8 @@ export interface FileStore {
   now(): number;
   /** Returns the content of a file, or its attributes for an `attributesKey`. */
   read(key: string): FileContent | undefined;
+  /** Returns what is at a path that nothing is stored for, such as that of a process; undefined for all others. */
+  madeUp?(path: string): Inode | typeof removed | undefined;
   /** Returns the token for which a file stands, if it is one. */
   readToken?(key: string): string | undefined;
   /** Stores or removes both. Returns false if only the size of the content is kept. */
@@ -148,6 +150,8 @@ function rootOwned(store: FileStore, type: Inode['type'], mode: number, isAssume
 
 /** Returns what is at a path in which no directory is a link. */
 export function inodeAt(store: FileStore, path: string): Inode | undefined {
+  const madeUp = store.madeUp?.(path);
+  if (madeUp !== undefined) return madeUp === removed ? undefined : madeUp;
   const mount = mountAt(store.config, path);
   const isKubelets = mount.kind === 'config' || mount.kind === 'secret';
   const inode = isKubelets ? kubeletInode(store, mount, path) : storedInode(store, mount, path);

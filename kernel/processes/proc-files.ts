@@ -3,7 +3,7 @@
 import { decodeBytes, encodeBytes } from '../../protocol/byte-text.ts';
 import { attributesKey } from '../../protocol/files/changes.ts';
 import { pageBytes } from '../../protocol/files/pages.ts';
-import { type FileStore, formatAttributes, type Inode, removed } from '../files/inodes.ts';
+import { type FileStore, type Inode, removed } from '../files/inodes.ts';
 import { layout, mappedBytes } from '../memory/address-space.ts';
 import type { OpenFile } from '../open-files.ts';
 import { bitOf } from '../signal-queues.ts';
@@ -15,7 +15,7 @@ import type { Process, Thread } from './process-table.ts';
 import { ignoringHandler } from './signals.ts';
 
 /** What is at a path: the text of a file, or the names in a directory, or the target of a link, or an open file. */
-type Entry = { readonly owner?: Process } & (
+type Entry = { owner?: Process } & (
   | { readonly type: 'file'; readonly text: string }
   | { readonly type: 'directory'; readonly names: () => readonly string[] }
   | { readonly type: 'link'; readonly target: string }
@@ -64,11 +64,10 @@ export function withProcessFiles(store: FileStore, k: ProcessKernel): FileStore 
   };
   return {
     ...store,
+    madeUp: (path) => (ownPath.test(path) ? inodeOf(find(path), store.startedAt) : undefined),
     read(key) {
       if (!ownPath.test(key)) return store.read(key);
-      const isAttributes = key.endsWith('\0');
-      const entry = find(isAttributes ? key.slice(0, -2) : key);
-      if (isAttributes) return entry === undefined ? removed : formatAttributes(inodeOf(entry, store.startedAt));
+      const entry = find(key);
       return entry?.type === 'file' ? entry.text : undefined;
     },
     keys(directory) {
@@ -88,10 +87,13 @@ export function unnamedFileAt(k: ProcessKernel, path: string): OpenFile | undefi
   return entry?.type === 'device' ? entry.file : undefined;
 }
 
-function inodeOf(entry: Entry, modifiedMs: number): Inode {
+function inodeOf(entry: Entry | undefined, modifiedMs: number): Inode | typeof removed {
+  if (entry === undefined) return removed;
+  const { type } = entry;
   const { uid = 0, gid = 0 } = entry.owner?.user ?? {};
-  const mode = { file: 0o444, directory: 0o555, link: 0o777, device: 0o666 }[entry.type];
-  return { ...entry, mode, uid, gid, size: 0, modifiedMs };
+  if (type === 'link')
+    return { type, mode: 0o777, uid, gid, size: entry.target.length, modifiedMs, target: entry.target };
+  return { type, mode: { file: 0o444, directory: 0o555, device: 0o666 }[type], uid, gid, size: 0, modifiedMs };
 }
 
 function entryAt(k: ProcessKernel, store: FileStore, path: string): Entry | undefined {
@@ -107,7 +109,8 @@ function entryAt(k: ProcessKernel, store: FileStore, path: string): Entry | unde
   const thread = threads.get(Number(isOfTask ? names[1] : id)) ?? (isOfTask ? undefined : process.threads[0]);
   if (isOfTask && thread?.process !== process) return undefined;
   const entry = entryOf({ k, process, thread }, store, names.slice(isOfTask ? 2 : 0));
-  return entry && { ...entry, owner: process };
+  if (entry !== undefined) entry.owner = process;
+  return entry;
 }
 
 function entryOf(subject: Subject, store: FileStore, [name, below, ...rest]: readonly string[]): Entry | undefined {

@@ -24,6 +24,8 @@ const pathFlags = openFlags.path | openFlags.directory | openFlags.noFollow;
 export interface WriteListener {
   print(stream: 'stdout' | 'stderr', bytes: Uint8Array): void;
   onEdited?(inode: KnownInode): void;
+  /** Takes what is written to a file that the kernel has made. Returns whether that is a setting. @throws CallFailure */
+  takeSetting?(path: string, bytes: Uint8Array): boolean;
 }
 
 export interface DirectoryEntry {
@@ -141,6 +143,7 @@ export class DiskFiles {
     if (inode.path === '/dev/stdout') this.#listener.print('stdout', bytes);
     else if (inode.path === '/dev/stderr') this.#listener.print('stderr', bytes);
     if (inode.status.type === 'device' || bytes.length === 0) return bytes.length;
+    if (inode.isCopy && this.#listener.takeSetting?.(inode.path, bytes)) return bytes.length;
     const start = flags & openFlags.append ? inode.content.size : (at ?? file.position);
     const count = this.#roomIn(inode, { start, end: start + bytes.length }) || fail(noSpace);
     this.#tree.edit(inode, { do: 'write', at: start, bytes: bytes.toString('latin1', 0, count) });

@@ -16,7 +16,7 @@ import type { OpenFile } from '../open-files.ts';
 import { realUserOf } from './credentials.ts';
 import { endProcess } from './life-cycle.ts';
 import { saveMappedFile } from './mappings.ts';
-import { unnamedFileAt } from './proc-files.ts';
+import { takeSetting, unnamedFileAt } from './proc-files.ts';
 import { ProcessKernel } from './process-kernel.ts';
 import type { ProcessTable } from './process-table.ts';
 import type { Processor } from './processor.ts';
@@ -37,7 +37,11 @@ export class ContainerKernel extends ProcessKernel {
 
   constructor(host: Host, state: ContainerKernelState, processor: Processor, watcher: ProgramWatcher, cores: number) {
     // The standard streams are pipes.
-    super(host, state, { print() {}, onEdited: (inode) => this.#show(inode) });
+    super(host, state, {
+      print() {},
+      onEdited: (inode) => this.#show(inode),
+      takeSetting: (path, bytes) => takeSetting(this, path, bytes),
+    });
     this.table = state.table;
     this.processor = processor;
     this.watcher = watcher;

@@ -34,6 +34,7 @@ export function forkProcess(k: ProcessKernel, sharesMemory: boolean): Thread {
   const child = addProcess(table, parent.credentials);
   const { directory, umask, group, session, limits, niceness, executable, argv, env, actions, space } = parent;
   Object.assign(child, { parent, directory, umask, group, session, limits, niceness, executable, argv, env, actions });
+  child.oomScoreAdj = parent.oomScoreAdj;
   parent.children.add(child);
   for (const [fd, { file, closesOnExec }] of parent.descriptors.open)
     addDescriptor(child.descriptors, file, closesOnExec, fd);

@@ -3,6 +3,7 @@
 import { decodeBytes, encodeBytes } from '../../protocol/byte-text.ts';
 import { attributesKey } from '../../protocol/files/changes.ts';
 import { pageBytes } from '../../protocol/files/pages.ts';
+import { fail } from '../calls/errors.ts';
 import { type FileStore, type Inode, removed } from '../files/inodes.ts';
 import { layout, mappedBytes } from '../memory/address-space.ts';
 import type { OpenFile } from '../open-files.ts';
@@ -16,7 +17,7 @@ import { ignoringHandler } from './signals.ts';
 
 /** What is at a path: the text of a file, or the names in a directory, or the target of a link, or an open file. */
 type Entry = { owner?: Process } & (
-  | { readonly type: 'file'; readonly text: string }
+  | { readonly type: 'file'; readonly text: string; readonly isSetting?: boolean }
   | { readonly type: 'directory'; readonly names: () => readonly string[] }
   | { readonly type: 'link'; readonly target: string }
   | { readonly type: 'device'; readonly file: OpenFile }
@@ -37,7 +38,7 @@ const deviceLinks: Readonly<Record<string, string>> = {
 };
 const ownPath = /^\/(proc\/(\d+|self|thread-self|net)|dev\/(fd|std(in|out|err)))(\/|$)/;
 /** These are the same for all processes of a container, which has them itself. */
-const commonFiles = ['cgroup', 'gid_map', 'mountinfo', 'mounts', 'oom_score_adj', 'uid_map'];
+const commonFiles = ['cgroup', 'gid_map', 'mountinfo', 'mounts', 'uid_map'];
 const limitNames = `cpu time, file size, data size, stack size, core file size, resident set, processes, open files,
   locked memory, address space, file locks, pending signals, msgqueue size, nice priority, realtime priority,
   realtime timeout`.split(/,\s+/);
@@ -48,6 +49,7 @@ const texts: Readonly<Record<string, (subject: Subject) => string>> = {
   environ: (subject) => decodeBytes(startTextsOf(subject).env),
   limits: describeLimits,
   maps: describeMappings,
+  oom_score_adj: ({ k, process }) => `${process.oomScoreAdj ?? k.host.config.oomScoreAdj ?? 0}\n`,
   stat: describeNumbers,
   statm: ({ process: { space } }) => `${mappedBytes(space) / pageBytes} ${space.usedBytes / pageBytes} 0 0 0 0 0\n`,
   status: describeStatus,
@@ -87,13 +89,30 @@ export function unnamedFileAt(k: ProcessKernel, path: string): OpenFile | undefi
   return entry?.type === 'device' ? entry.file : undefined;
 }
 
+/** Sets the `oom_score_adj` of a process, if that is at the path. Going below the container's takes a capability. @throws CallFailure */
+export function takeSetting(k: ProcessKernel, path: string, bytes: Uint8Array): boolean {
+  const [, pid] = /^\/proc\/(\d+)\/(?:task\/\d+\/)?oom_score_adj$/.exec(path) ?? [];
+  if (pid === undefined) return false;
+  const process = k.processAt(Number(pid));
+  const text = decodeBytes(bytes).trim();
+  const value = Number(text);
+  if (!/^[+-]?\d+$/.test(text) || Math.abs(value) > 1000) fail('Invalid argument');
+  const ofContainer = k.host.config.oomScoreAdj ?? 0;
+  if (value < ofContainer && !k.can('SYS_RESOURCE')) fail('Permission denied');
+  if (value !== ofContainer)
+    k.host.notSimulated("the effect of a process's oom_score_adj on which container is killed", true);
+  process.oomScoreAdj = value;
+  return true;
+}
+
 function inodeOf(entry: Entry | undefined, modifiedMs: number): Inode | typeof removed {
   if (entry === undefined) return removed;
   const { type } = entry;
   const { uid = 0, gid = 0 } = entry.owner?.user ?? {};
   if (type === 'link')
     return { type, mode: 0o777, uid, gid, size: entry.target.length, modifiedMs, target: entry.target };
-  return { type, mode: { file: 0o444, directory: 0o555, device: 0o666 }[type], uid, gid, size: 0, modifiedMs };
+  const mode = type === 'file' ? (entry.isSetting ? 0o644 : 0o444) : type === 'directory' ? 0o555 : 0o666;
+  return { type, mode, uid, gid, size: 0, modifiedMs };
 }
 
 function entryAt(k: ProcessKernel, store: FileStore, path: string): Entry | undefined {
@@ -138,7 +157,8 @@ function entryOf(subject: Subject, store: FileStore, [name, below, ...rest]: rea
   if (name === 'task') return { type: 'directory', names: () => process.threads.map(({ id }) => `${id}`) };
   if (Object.hasOwn(links, name)) return { type: 'link', target: links[name] as string };
   if (commonFiles.includes(name)) return { type: 'file', text: store.read(`/proc/1/${name}`) as string };
-  return Object.hasOwn(texts, name) ? { type: 'file', text: texts[name]?.(subject) ?? '' } : undefined;
+  if (!Object.hasOwn(texts, name)) return undefined;
+  return { type: 'file', text: texts[name]?.(subject) ?? '', isSetting: name === 'oom_score_adj' };
 }
 
 /** A file without a path has a name that is found in the folder of its link. */

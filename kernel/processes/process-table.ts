@@ -84,6 +84,8 @@ export interface Process extends Caller {
   /** By the number of the resource. No limit is Infinity. */
   limits: readonly Limit[];
   niceness: number;
+  /** Undefined while it has that of its container. */
+  oomScoreAdj?: number | undefined;
   executable: string;
   argv: readonly string[];
   env: readonly string[];

@@ -186,4 +186,15 @@ print(spinner.is_alive())`;
     expect(pods.run(python(loop)).code).toBe(137);
     expect(pods.omissions).toEqual([expect.stringMatching(/20 s without a system call" at .*python/)]);
   });
+
+  test('lets a process raise its oom_score_adj, which its children inherit', () => {
+    using pods = new LinuxPods();
+    const amounts = { cpu: '1', memory: '100Mi' };
+    const script = `for value in 5 -998 1001 x; do
+      (echo $value >/proc/self/oom_score_adj && cat /proc/self/oom_score_adj; true) 2>&1 | sed 's/.*: //'
+    done; cat /proc/self/oom_score_adj`;
+    const container = { resources: { requests: amounts, limits: amounts }, securityContext: { runAsUser: 65534 } };
+    const { log } = pods.run(script, container);
+    expect(log).toEqual(['5', 'Permission denied', 'Invalid argument', 'Invalid argument', '-997']);
+  });
 });

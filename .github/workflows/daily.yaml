@@ -25,6 +25,7 @@ jobs:
           - fast-forward
           - etcd
           - linux
+          - portability
           - real-cluster
           - bench
     timeout-minutes: 350

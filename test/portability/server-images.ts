@@ -43,7 +43,7 @@ const recipes = {
   },
   node: {
     programs: (_root, architecture) => ({ 'usr/bin/node': nodeProgram(architecture) }),
-    otherFiles: () => scriptsIn(join(import.meta.dirname, 'node')),
+    otherFiles: () => ({}),
     config: () => ({ Cmd: ['node', '/usr/local/bin/server.mjs'], WorkingDir: '/data' }),
   },
   postgres: {
@@ -89,6 +89,7 @@ export function serverImage(name: ServerName, architecture: ArchitectureName): B
     ...withLibraries(root, { ...tools, ...programs(root, architecture) }),
     ...scriptsIn(join(scripts, 'base')),
     ...otherFiles(root),
+    ...scriptsIn(join(import.meta.dirname, name)),
   };
   const entries = Object.entries(files).map(([path, source]) => [path, { mode: 0o755, body: readFileSync(source) }]);
   const layers = [tarOf({ ...skeleton, ...Object.fromEntries(entries.sort()) })];

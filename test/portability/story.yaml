@@ -1,5 +1,5 @@
 # Goal: a real server keeps its entries through a power cut, in a run that is short enough for an emulated machine.
-# Method: a client adds an entry every second. The check sets the image to that of each server.
+# Method: a client adds an entry every second. The check puts each server's image beside a copy of this file.
 name: power-cut
 cluster:
   nodes: 2
@@ -31,11 +31,11 @@ manifests:
       containers: [{ name: client, image: server, command: [keep-adding, server] }]
 story:
   - when: { log: { line: entries now, count: ">= 3" } }
-    within: 2m
+    within: 30s
     crash: { node: node-1 }
     for: 2s
   - when: { log: { line: entries now, count: ">= 6" } }
-    within: 2m
+    within: 30s
     say: The server has recovered.
 expect:
   - log: { line: LOST, count: 0 }

@@ -18,10 +18,9 @@ async function addEntry(_request, response) {
   await appendFile('entries', `${entry}\n`, { flush: true });
   await using folder = await open('.');
   await folder.sync();
-  // The log is a part of the fingerprint.
-  console.log(`stored ${entry}`);
   const lines = (await readFile('entries', 'utf8')).trimEnd().split('\n');
-  response.end(`${lines.length}\n`);
+  // The fingerprint covers packets, but neither logs nor the contents of files.
+  response.end(`${entry}\n${lines.length}\n`);
 }
 
 createServer(addEntry).listen(8080);

@@ -16,7 +16,7 @@ export interface Place {
 }
 
 /** Longer than the slowest place takes on a busy machine. */
-const timeoutMs = 2 * 3_600_000;
+const timeoutMs = 90 * 60_000;
 
 async function runToEnd(program: string, args: readonly string[], cwd: string, env = process.env): Promise<void> {
   const child = spawn(program, args, { cwd, env, stdio: ['ignore', 'inherit', 'inherit'], timeout: timeoutMs });
@@ -47,13 +47,13 @@ const thisMachine: Place = {
 
 const docker: Place = {
   architecture: thisMachine.architecture,
-  description: "Docker, with its default profile and this user's ID",
+  description: 'Docker, with its default seccomp profile',
   async run({ work, troupe, scratch }) {
     writeSystem(scratch, this.architecture, troupe);
     const image = outputOf(scratch, 'sh', '-c', 'tar --create . | docker import -').trim();
     const { uid, gid } = userInfo();
-    const options = ['--rm', '--network=none', `--user=${uid}:${gid}`, `--volume=${work}:/work`, '--workdir=/work'];
-    const env = ['--env=TROUPE=/troupe', '--env=HOME=/tmp'];
+    const options = ['--rm', '--init', '--network=none', `--user=${uid}:${gid}`, `--volume=${work}:/work`];
+    const env = ['--workdir=/work', '--env=TROUPE=/troupe', '--env=HOME=/tmp'];
     try {
       await runToEnd('docker', ['run', ...options, ...env, image, 'busybox', 'sh', 'run.sh'], work);
     } finally {
@@ -96,7 +96,7 @@ function emulated(architecture: ArchitectureName, processor: string): Place {
   const { program, board, serialPort } = emulators[architecture];
   return {
     architecture,
-    description: `an emulated ${processor} with Debian's kernel`,
+    description: `an emulated ${processor.split(',')[0]} with Debian's kernel`,
     async run({ work, troupe, scratch }) {
       writeInitramfs(scratch, architecture, troupe);
       const [kernel = ''] = globSync(`${debianRoot(architecture)}/boot/vmlinuz-*`);

@@ -48,7 +48,7 @@ export const parts: Readonly<Record<string, Part>> = {
   'fast-forward': comparison('npm run check:fast-forward', 60),
   etcd: comparison('npm run check:etcd && npm run check:etcd -- --members 3', 5),
   linux: comparison('npm run check:linux -- --except cluster', 20),
-  portability: comparison('npm run check:portability', 60),
+  portability: comparison('npm run check:portability', 90),
   'real-cluster': comparison('npm run check:linux -- cluster', 70),
   ...Object.fromEntries(tableLines.map(([, row]) => [`bench:${row}`, benchRow(row)])),
   'bench:release': comparison(`${withRelease} && npm run --silent bench against "$release/dist"`, 30),

@@ -19,7 +19,7 @@ async function addEntry(_request, response) {
   await using folder = await open('.');
   await folder.sync();
   const lines = (await readFile('entries', 'utf8')).trimEnd().split('\n');
-  // The fingerprint covers packets, but neither logs nor the contents of files.
+  // The fingerprint covers packets, but not the contents of files.
   response.end(`${entry}\n${lines.length}\n`);
 }
 

@@ -30,7 +30,7 @@ export interface MountedImage extends ImageFiles {
   /** The paths of the mounts that a link of the image leads elsewhere, such as those in `/var/run`, by where they are. */
   readonly movedMounts: ReadonlyMap<string, string>;
   /** Fills a buffer from a place in the real file of an entry. */
-  read(source: string, at: number, into: Buffer): void;
+  read(source: string, at: number, into: Uint8Array): void;
 }
 
 /** Returns the content of a file of the image, which its container is about to change. */

@@ -55,7 +55,9 @@ describe.skipIf(!hasImages)('a run with real programs', { timeout: 120_000 }, ()
   test('has another fingerprint if only its log differs, as it might on another machine', () => {
     const fingerprint = () => {
       using pods = new LinuxPods({ fingerprint: true });
-      pods.run('echo a');
+      // The log of a container that has ended is in a message.
+      pods.start('echo a; sleep 99');
+      pods.cluster.engine.runFor(10_000);
       return pods.cluster.engine.fingerprint();
     };
     const usual = fingerprint();

@@ -55,7 +55,7 @@ export class LinuxHost extends RelayingHost {
   }
 }
 
-function readRealFile(path: string, at: number, into: Buffer): void {
+function readRealFile(path: string, at: number, into: Uint8Array): void {
   const fd = openSync(path, 'r');
   try {
     into.fill(0, readSync(fd, into, 0, into.length, at));

@@ -42,6 +42,15 @@ describe.skipIf(!hasImages)('the real Node.js', { timeout: 180_000 }, () => {
     expect(stacks).toEqual(crashes.map(() => expect.stringMatching(/explode.* \(cases.mjs:\d+\)/)));
   });
 
+  test.each([
+    ['node --permission --print 1', 'with --permission'],
+    ['NODE_OPTIONS=--permission node --print 1', 'with --permission'],
+    ["echo 'console.log(1)' | node", 'without arguments'],
+  ])('runs as %s, and the run says that it is not watched', (command, why) => {
+    using pods = nodePods();
+    expect([pods.run(command).log, pods.omissions]).toEqual([['1'], [expect.stringContaining(`Node.js ${why}`)]]);
+  });
+
   test('may throw in a probe', () => {
     using pods = nodePods();
     const readinessProbe = { exec: { command: ['node', script, 'throws'] }, periodSeconds: 2 };

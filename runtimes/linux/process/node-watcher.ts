@@ -4,7 +4,9 @@ import { statSync } from 'node:fs';
 import { fail } from '../../../kernel/calls/errors.ts';
 import type { ImageEntry } from '../../../kernel/files/image-files.ts';
 import type { ProcessKernel } from '../../../kernel/processes/process-kernel.ts';
+import type { Process } from '../../../kernel/processes/process-table.ts';
 import type { ProgramWatcher } from '../../../kernel/processes/program-watcher.ts';
+import { reportOmission } from '../../../protocol/assumptions.ts';
 import { ReportHandler, stopEndedActors } from '../../preload/report-handler.ts';
 import { type CallOf, type ProgramReports, preloadPath } from '../../preload/reports.ts';
 import { scriptFile } from '../../preload/scripts.ts';
@@ -17,14 +19,26 @@ export function preloadEntry(): ImageEntry {
   return { type: 'file', mode: 0o444, uid: 0, gid: 0, size: statSync(source).size, modifiedMs: 0, source };
 }
 
+/** Returns why a Node.js process cannot have the preload. */
+function findObstacle({ argv, env }: Process): string | undefined {
+  // Node.js finds the room for its title by its last argument, which must not be the added one.
+  if (argv.length < 2) return 'without arguments';
+  const options = env.find((variable) => variable.startsWith('NODE_OPTIONS='))?.split(/[= ]/) ?? [];
+  const isRestricted = [...argv, ...options].some((word) => /^--(experimental-)?permission$/.test(word));
+  return isRestricted ? 'with --permission' : undefined;
+}
+
 /** An exception is how a probe may say no, so only the container's own command and its children are watched. */
 export function nodeWatcher(process: LinuxProcess, kernel: () => ProcessKernel): ProgramWatcher {
   return {
     addedArgument() {
       const started = kernel().process;
-      // Node.js finds the room for its title by its last argument, which must not be this one.
-      const isWatched = nodePath.test(started.executable) && started.argv.length > 1 && isOfMainCommand(started);
-      return isWatched ? `--require=${preloadPath}` : undefined;
+      if (!nodePath.test(started.executable) || !isOfMainCommand(started)) return undefined;
+      const obstacle = findObstacle(started);
+      if (obstacle === undefined) return `--require=${preloadPath}`;
+      const text = `Troupe cannot see the exceptions and statecharts of Node.js ${obstacle}, in the container ${process.input.config.name}`;
+      reportOmission(process.actor, { name: 'programs', subject: started.executable, text });
+      return undefined;
     },
     onReport(text) {
       const { current } = kernel();

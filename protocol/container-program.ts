@@ -152,6 +152,8 @@ export interface ContainerProgram {
   linux?: string;
   /** Hidden or ignored files and folders that the image of that program has, relative to its `package.json`. */
   include?: readonly string[];
+  /** The `node` that runs that program, absolute or relative to its `package.json`. By default it is Troupe's own. */
+  execPath?: string;
   /** Programs that commands can run, by the path of their executable. Each is named as in `program`. */
   executables?: Readonly<Record<string, string>>;
   /** `ENTRYPOINT` and `CMD` of the image: the defaults of a container's `command` and `args`. */
@@ -307,6 +309,11 @@ export const forwardLabel = 'troupe/forward';
 /** Returns the name of the program that runs unchanged on the kernel, if a workload has one. */
 export function unchangedProgramOf({ go, node, linux }: ContainerProgram): string | undefined {
   return go ?? node ?? linux;
+}
+
+/** Returns whether all commands of a workload's containers are real programs. */
+export function hasRealImage({ node, linux }: ContainerProgram): boolean {
+  return (node ?? linux) !== undefined;
 }
 
 /** The pod label that names a list of programs. Each new pod with the label gets the next program of the list. */

@@ -20,7 +20,7 @@ interface RuntimeLoader {
 export const runtimes: Readonly<Record<Language, RuntimeLoader>> = {
   go: { read: readGoModule, addonOf: goAddonOf, locate: withOwnPath },
   node: {
-    read: (path, { workload }) => readNodeModule(path, workload?.include),
+    read: (path, { workload }) => readNodeModule(path, workload),
     addonOf: nodeAddonOf,
     locate: withOwnScript,
   },

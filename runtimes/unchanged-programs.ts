@@ -2,8 +2,9 @@
 
 import { normalize, resolve, sep } from 'node:path';
 import type { ContainerProgram, RegistryImage } from '../protocol/container-program.ts';
+import { deepEqual } from '../protocol/deep-equal.ts';
 import { InputError } from '../protocol/text/input-error.ts';
-import { type AddonModule, defaultsOf, type Language } from './modules/addon-module.ts';
+import { type AddonModule, defaultsOf, type Language, nodeSettingsOf } from './modules/addon-module.ts';
 import { runtimes } from './runtimes.ts';
 
 /** What the images of a story have loaded so far, and may load. */
@@ -22,8 +23,7 @@ export function loadUnchangedProgram(
   { loaded, known, mayBuild }: ImageContext,
 ): [AddonModule, ContainerProgram] {
   const { workload = {} } = image;
-  const { include = [] } = workload;
-  const alike = known.filter(({ node }) => `${node?.include ?? []}` === `${include}`);
+  const alike = known.filter(({ node }) => deepEqual(nodeSettingsOf(node), nodeSettingsOf(workload)));
   const before =
     language === 'linux'
       ? findKnownImage(path, image, known)

@@ -4,7 +4,7 @@ import { isAbsolute, join } from 'node:path';
 import { loadUnchangedProgram, readProgramModule } from '../cluster/addons/load-addons.ts';
 import type { RegistryImage } from '../protocol/container-program.ts';
 import { InputError } from '../protocol/text/input-error.ts';
-import { type AddonModule, dockerSource, programNameOf } from '../runtimes/modules/addon-module.ts';
+import { type AddonModule, dockerSource, nodeSettingsOf, programNameOf } from '../runtimes/modules/addon-module.ts';
 import type { StoryCluster } from './format/story.ts';
 
 const servers = [
@@ -58,8 +58,9 @@ export class ImagePrograms {
     const { go, node, linux, program, executables } = image.workload ?? {};
     const path = go ?? node ?? linux ?? program?.split('#')[0];
     checkClients(image, folder);
-    if (image.workload?.include !== undefined && node === undefined) {
-      const what = `the image ${image.image} has "include", which only a Node.js program can have`;
+    const [setting] = Object.keys(nodeSettingsOf(image.workload));
+    if (setting !== undefined && node === undefined) {
+      const what = `the image ${image.image} has "${setting}", which only a Node.js program can have`;
       throw new InputError([{ file: pathIn(folder, path), what, fix: 'remove it, or name the script with "node"' }]);
     }
     if ((path ?? executables) === undefined) return image;

@@ -1,6 +1,7 @@
 /** The reasons for which runc cannot start a process. */
 
 import { lacksExecuteBit } from '../../kernel/files/mounts.ts';
+import { hasRealImage } from '../../protocol/container-program.ts';
 import type { ContainerInput } from '../../protocol/messages/container.ts';
 import { lacksProgram } from './image-tools.ts';
 import { commandOf, findReply, programOf } from './process-plan.ts';
@@ -15,7 +16,7 @@ export const runtimeBytes = 6 * 1024 * 1024;
 export function findStartError(container: Container): string | undefined {
   const { config, workload } = container;
   // Only the container knows what a real image has.
-  const argv = workload.linux === undefined ? commandOf(config) : undefined;
+  const argv = hasRealImage(workload) ? undefined : commandOf(config);
   const hasFile = (path: string) => (config.files?.[path] ?? workload.files?.[path]) !== undefined;
   let reason: string | undefined;
   if ((config.resources.memoryLimitBytes || runtimeBytes) < runtimeBytes)

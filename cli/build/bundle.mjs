@@ -4,8 +4,8 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { copyFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
 import { licencesOf } from './licences.mjs';
@@ -33,7 +33,7 @@ const lazyRuntimes = {
   resolveId(source, importer) {
     if (!importer) return null;
     const path = withSlashes(relative(root, join(importer, '..', source)));
-    const isHeavy = /^runtimes\/((go|node)\/program|linux\/images\/loader)\.ts$/.test(path);
+    const isHeavy = /^runtimes\/(go\/program|node\/image\/loader|linux\/images\/loader)\.ts$/.test(path);
     return isHeavy ? join(root, path.replace(/\w+\.ts$/, 'lazy-$&')) : null;
   },
 };
@@ -56,9 +56,12 @@ async function bundleProgram(folder, entries) {
   cpSync(join(root, 'runtimes/go/overlay'), join(folder, 'runtimes/go/overlay'), {
     recursive: true,
   });
-  const { bundleScript, scripts } = await import(pathToFileURL(join(folder, 'runtimes/node/program.js')).href);
-  for (const name of Object.keys(scripts))
-    writeFileSync(join(folder, `runtimes/${name}.cjs`), bundleScript(name, join(root, 'runtimes')));
+  const { bundleScript, scripts } = await import(pathToFileURL(join(folder, 'runtimes/node/image/loader.js')).href);
+  for (const name of Object.keys(scripts)) {
+    const file = join(folder, `runtimes/${name}.cjs`);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, bundleScript(name, join(root, 'runtimes')));
+  }
   return modulesOf(written);
 }
 

@@ -6,7 +6,7 @@ import { parseEnv } from 'node:util';
 import { shownPath } from '../../cluster/addons/guards/user-code.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { codePattern, ImportResolver, isFile } from '../../runtimes/node/image/imports.ts';
-import { manifestOf } from '../../runtimes/node/image/layout.ts';
+import { manifestOf } from '../../runtimes/node/image/packages.ts';
 import { commandsOf, type ScriptCommand, type Variables } from './script-commands.ts';
 
 export interface StartCommand {

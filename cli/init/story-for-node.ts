@@ -5,7 +5,9 @@ import { stringify } from 'yaml';
 import { shownPath } from '../../cluster/addons/guards/user-code.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
-import { manifestOf, packageFolderOf } from '../../runtimes/node/image/layout.ts';
+import { typeScriptPattern } from '../../runtimes/node/image/imports.ts';
+import { manifestOf, packageFolderOf } from '../../runtimes/node/image/packages.ts';
+import { typeScriptModule } from '../../runtimes/node/image/places.ts';
 import { formatMs } from '../../story/value-formats.ts';
 import { dateLines, storyFile } from './first-files.ts';
 import { startOnce } from './first-start.ts';
@@ -43,14 +45,15 @@ export function filesForNode(
 ): { files: Record<string, string>; notes: string[] } {
   const usual = Object.entries(usualEnv).filter(([name]) => !Object.hasOwn(fileEnv, name));
   const env = { ...Object.fromEntries(usual), ...(stated.port && { PORT: String(stated.port) }), ...ownEnv };
-  const words = [...options, relative(packageFolderOf(script) ?? dirname(script), script), ...args];
+  const loader = typeScriptPattern.test(script) ? [`--require=${typeScriptModule}`] : [];
+  const words = [...loader, ...options, relative(packageFolderOf(script) ?? dirname(script), script), ...args];
   const role = decideRole(startOnce(script, words, { ...fileEnv, ...env }), stated);
   if ('what' in role) throw new InputError([{ file: shownPath(script), ...role }]);
   const program: Program = {
     ...role,
     name: nameOf(script),
     path: yamlText(relative(folder, script).replace(/^(?!\.\.\/)/, './')),
-    command: words.length > 1 ? ['node', ...words] : [],
+    command: words.length > loader.length + 1 ? ['node', ...words] : [],
     env,
     hasSecret: Object.keys(fileEnv).length > 0,
     line: stated.line,

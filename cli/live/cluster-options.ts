@@ -11,7 +11,7 @@ import { FileError } from '../../protocol/text/file-error.ts';
 import { describeMistake, InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import { yamlOptions } from '../../protocol/yaml.ts';
 import { type AddonModule, nodePrefix } from '../../runtimes/modules/addon-module.ts';
-import { isSameProgram, withIncludeOf } from '../../runtimes/node/modules.ts';
+import { isSameProgram, withSettingsOf } from '../../runtimes/node/modules.ts';
 import { refuseFastForward } from '../../story/fast-forward.ts';
 import type { StoryCluster } from '../../story/format/story.ts';
 import { parseStory } from '../../story/parse-story.ts';
@@ -246,7 +246,7 @@ function isScript(addon: string): boolean {
  */
 export function programsOf({ addons = [] }: ClusterOptions, known: readonly AddonModule[]): AddonModule[] {
   return [...new Set(addons.filter(isScript))].map((path) => {
-    const module = withIncludeOf(known, readAddonModule(path));
+    const module = withSettingsOf(known, readAddonModule(path));
     if (known.some((one) => isSameProgram(one, module))) return module;
     const fix = `name the script in the file of --images: { image: NAME, workload: { node: ${path.slice(nodePrefix.length)} } }`;
     throw new InputError([{ file: `--addon ${path}`, what: `no image of the cluster runs ${module.names}`, fix }]);

@@ -11,7 +11,7 @@ import {
   machineSource,
   nodePrefix,
 } from '../../runtimes/modules/addon-module.ts';
-import { describeDifferences, withIncludeOf } from '../../runtimes/node/modules.ts';
+import { describeDifferences, withSettingsOf } from '../../runtimes/node/modules.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import { input, option } from '../shared/cli-command.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
@@ -47,11 +47,13 @@ export function supplyAddons<Header extends TraceHeader>(
     }
     const isScript = addons.some(({ node }) => node !== undefined && basename(node.script) === basename(path));
     const read = readAddonModule(isScript && !path.startsWith(nodePrefix) ? `${nodePrefix}${path}` : path);
-    const given = withIncludeOf(addons, read);
+    const given = withSettingsOf(addons, read);
     const same = addons.findIndex(({ hash }) => hash === given.hash);
     const { node, ...recordedSame } = addons[same] ?? given;
-    if (same >= 0 && node && given.node)
-      addons[same] = { ...recordedSame, node: { ...given.node, version: node.version } };
+    if (same >= 0 && node && given.node) {
+      const { isRecorded, ...own } = recordedSame;
+      addons[same] = { ...own, file: given.file, node };
+    }
     if (same >= 0) continue;
     const file = `--addon ${path}`;
     const index = addons.findIndex(({ names }) =>

@@ -17,7 +17,7 @@ import {
   machineSource,
   nodePrefix,
 } from '../../runtimes/modules/addon-module.ts';
-import { withIncludeOf } from '../../runtimes/node/modules.ts';
+import { withSettingsOf } from '../../runtimes/node/modules.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import type { ClusterDocument, HostEntry } from './cluster-document.ts';
 import { replicasOf } from './role-claims.ts';
@@ -56,7 +56,7 @@ export function withIncludedFiles({ frame }: ClusterDocument, own: readonly Addo
   const { addons = [] } = frame;
   for (const { linux } of addons) if (linux !== undefined) checkMachine(linux);
   return own.flatMap((module) =>
-    module.isImageSource ? readImagesOf(module.file, addons).map(([, read]) => read) : withIncludeOf(addons, module),
+    module.isImageSource ? readImagesOf(module.file, addons).map(([, read]) => read) : withSettingsOf(addons, module),
   );
 }
 

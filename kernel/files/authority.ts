@@ -15,6 +15,9 @@ KHgCIEzJAwHNm/1nVgss+o41+TWUNNUSdLJ7/Vjt9RdiHzvd
 -----END CERTIFICATE-----
 `;
 
+/** The name in the certificate that stands in for that of a simulated server. No authority has signed it. */
+export const standInName = 'a simulated server';
+
 /**
  * Returns the text of a mounted file. A cluster without a gateway publishes an empty `ca.crt`, which gets this authority.
  * A program that `usesTls` for the API gets it in any case.

@@ -87,6 +87,7 @@ export class FileTree {
     const { path, error = missing } = found;
     if (status === undefined) {
       if (isKernelFile(given)) this.host.notSimulated(`the file ${given}`, true);
+      if (error === missing) this.system.store.realImage?.noteMissing?.(path);
       fail(error);
     }
     if (given.endsWith('/') && status.type !== 'directory') fail('Not a directory');

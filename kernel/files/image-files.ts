@@ -31,6 +31,8 @@ export interface MountedImage extends ImageFiles {
   readonly movedMounts: ReadonlyMap<string, string>;
   /** Fills a buffer from a place in the real file of an entry. */
   read(source: string, at: number, into: Uint8Array): void;
+  /** Hears of a path without links at which a program has found nothing. */
+  noteMissing?(path: string): void;
 }
 
 /** Returns the content of a file of the image, which its container is about to change. */

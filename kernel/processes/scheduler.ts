@@ -65,8 +65,9 @@ const idleLeadNs = 100_000;
 /** After so much real CPU time without a call a thread is ended, or if it spins, after so much virtual time. */
 const loopMsMax = 20_000;
 const spinMsMin = 0.01;
-/** After one call in so many, another thread goes on. */
+/** After one call in so many, another thread goes on. The threads of a pool really work side by side, so theirs are fewer. */
 const switchOdds = 16;
+const poolSwitchOdds = 2;
 /** One in so many of the calls of a thread pool takes longer, by up to that time. */
 const holdOdds = 16;
 const holdMsMax = 0.5;
@@ -134,13 +135,14 @@ function runThread(k: ProcessKernel, supervisor: Supervisor, thread: Thread, unt
     const hasReturned = call === undefined || makeCall(k, thread, call, name);
     const mayGoOn = supervisor.onCall();
     if (!hasReturned) return mayGoOn;
-    const holdMs = mayGoOn ? drawHold(k, supervisor, thread, name) : 0;
+    const isOfPool = id !== process.pid && heldCalls.test(name);
+    const holdMs = mayGoOn && isOfPool ? drawHold(k, supervisor) : 0;
     if (holdMs > 0) {
       k.host.wakeAt(k.host.monotonic() + holdMs, id);
       return true;
     }
     fireTimers(k);
-    const switches = woken.length > 0 && (k.yields || k.host.random() * switchOdds < 1);
+    const switches = woken.length > 0 && (k.yields || k.host.random() * (isOfPool ? poolSwitchOdds : switchOdds) < 1);
     if (!mayGoOn || switches || table.doomed.size > 0 || clock.nowNs > untilNs) {
       woken.push(id);
       return mayGoOn;
@@ -212,8 +214,7 @@ function makeCall(k: ProcessKernel, thread: Thread, { number, args }: PendingCal
 }
 
 /** Returns for how long a thread is held after a call. Without that, a thread pool would always finish before the next request. */
-function drawHold({ host }: ProcessKernel, { interleaveMs }: Supervisor, thread: Thread, name: string): number {
-  if (thread.id === thread.process.pid || !heldCalls.test(name)) return 0;
+function drawHold({ host }: ProcessKernel, { interleaveMs }: Supervisor): number {
   if (interleaveMs !== undefined) return host.random() < 0.5 ? interleaveMs * host.random() ** 4 : 0;
   return host.random() * holdOdds < 1 ? holdMsMax * host.random() : 0;
 }

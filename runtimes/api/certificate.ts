@@ -4,7 +4,7 @@
  */
 
 import { createHash, X509Certificate } from 'node:crypto';
-import { authorityCertificate } from '../../kernel/files/authority.ts';
+import { authorityCertificate, standInName } from '../../kernel/files/authority.ts';
 import { numberOf } from '../clients/byte-fields.ts';
 import { groups, publicKeyOf } from '../clients/tls-handshake.ts';
 
@@ -80,7 +80,7 @@ function nameOf(common: string): Buffer {
 }
 
 /** Returns the certificate for a client that has called an address, and maybe asked for a name. */
-export function serverCertificate(ip: string, asked: string): Buffer {
+export function serverCertificate(ip: string, asked: string, isStandIn = false): Buffer {
   // The cluster may have another domain.
   const names = new Set([...usualNames, ...(asked.startsWith('kubernetes.default.svc.') ? [asked] : [])]);
   const places = [...names].map((name) => der(tags.name, Buffer.from(name)));
@@ -99,9 +99,9 @@ export function serverCertificate(ip: string, asked: string): Buffer {
     der(0xa0, der(tags.integer, Buffer.of(2))),
     der(tags.integer, Buffer.of(2)),
     signatureAlgorithm,
-    nameOf(new X509Certificate(authorityCertificate).subject.replace('CN=', '')),
+    nameOf(isStandIn ? 'nobody' : new X509Certificate(authorityCertificate).subject.replace('CN=', '')),
     validity,
-    nameOf('kube-apiserver'),
+    nameOf(isStandIn ? standInName : 'kube-apiserver'),
     der(tags.sequence, keyAlgorithm, der(tags.bits, Buffer.of(0), publicKeyOf(groups.p256, serverKey))),
     der(0xa3, der(tags.sequence, ...extensions)),
   );

@@ -1,4 +1,4 @@
-/** The API server's side of TLS 1.3 (RFC 8446). Its keys follow from a seed, and its state is plain data. */
+/** The side of the API server, or of a simulated server, in TLS 1.3 (RFC 8446). Its keys follow from a seed, and its state is plain data. */
 
 import { createHash } from 'node:crypto';
 import { joinBytes } from '../../protocol/byte-text.ts';
@@ -30,6 +30,8 @@ export interface TlsServer {
   /** The address that the client has called. */
   readonly ip: string;
   readonly key: Uint8Array;
+  /** Set for a simulated server. */
+  readonly isStandIn?: boolean;
   /** What has arrived of the next record, and of the next message of the handshake. */
   input: Uint8Array;
   message: Uint8Array;
@@ -54,8 +56,7 @@ const version = 0x0304;
 const ecdsaWithSha256 = 0x0403;
 const messageHash = 254;
 const badRecord = 20;
-const otherTls =
-  'a connection to the API server with anything but HTTP/1.1 over TLS 1.3 with AES-GCM, and X25519 or P-256';
+const otherTls = 'anything but HTTP/1.1 over TLS 1.3 with AES-GCM, and X25519 or P-256';
 /** As Go's server answers. */
 const plainAnswer = 'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n';
 
@@ -163,7 +164,7 @@ function answerHello(server: TlsServer, hello: Uint8Array, taken: TlsInput): voi
   const hasProtocol = protocols.includes('http/1.1');
   const group = share?.[0] ?? (server.retried === undefined ? otherGroup : undefined);
   if (!hasVersion || suite === undefined || group === undefined || (protocols.length > 0 && !hasProtocol)) {
-    taken.omission = otherTls;
+    taken.omission = `a connection to ${server.isStandIn ? 'a simulated server' : 'the API server'} with ${otherTls}`;
     end(server, taken, hasVersion ? alerts.handshakeFailure : alerts.protocolVersion);
     return;
   }
@@ -204,7 +205,8 @@ function answerHello(server: TlsServer, hello: Uint8Array, taken: TlsInput): voi
   server.reading = keysOf(suite, handshakeSecret, 'c hs traffic', transcript);
   const protocol = extension(extensions.protocols, prefixed(2, prefixed(1, Buffer.from('http/1.1'))));
   send(handshakes.encryptedExtensions, prefixed(2, ...(hasProtocol ? [protocol] : [])));
-  send(handshakes.certificate, prefixed(1), prefixed(3, prefixed(3, serverCertificate(server.ip, name)), prefixed(2)));
+  const certificate = serverCertificate(server.ip, name, server.isStandIn);
+  send(handshakes.certificate, prefixed(1), prefixed(3, prefixed(3, certificate), prefixed(2)));
   send(handshakes.certificateVerify, extension(ecdsaWithSha256, signAsServer(signedContentOf(suite, transcript))));
   send(handshakes.finished, finishedOf(server.writing, transcript));
   const secret = secretOf(suite, handshakeSecret);

@@ -8,6 +8,7 @@ import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import {
   type AddonModule,
+  digestOf,
   dockerSource,
   type ImageOrigin,
   isNamedSource,
@@ -18,7 +19,7 @@ import { hashOfContent } from '../modules/program-cache.ts';
 import type { LinuxImage } from './images/linux-image.ts';
 import { findImage, findTracingProblem, linuxProgram, readImage } from './images/loader.ts';
 
-/** By hash and name. */
+/** By digest and name. */
 const loaded = new Map<string, Addon>();
 
 /** Whether this process reads images for other machines, and so need not be able to run them. */
@@ -37,9 +38,11 @@ function problemOf({ image, arch = process.arch }: Pick<ImageOrigin, 'image' | '
   return problem && { file: image, ...problem };
 }
 
-/** Returns why this machine cannot run the real images among some modules, even if it has them. */
+/** Returns why this machine cannot run the real images and Node.js programs among some modules, even if it has them. */
 export function findImageProblem(modules: readonly AddonModule[] = []): Mistake | undefined {
-  return modules.map(({ linux }) => linux && problemOf(linux)).find((problem) => problem !== undefined);
+  return modules
+    .map(({ linux, node, names }) => (linux ? problemOf(linux) : node && problemOf({ ...node, image: names.join() })))
+    .find((problem) => problem !== undefined);
 }
 
 /** @throws InputError */
@@ -48,9 +51,14 @@ export function checkMachine(origin: Pick<ImageOrigin, 'image' | 'arch'>): void 
   if (problem !== undefined) throw new InputError([problem]);
 }
 
+/** Refuses to read an image that this machine cannot run, unless it is for other machines. @throws InputError */
+export function checkReading(image: string): void {
+  if (!isForOthers) checkMachine({ image });
+}
+
 /** Returns the module of an image, which it unpacks, and may pull. Its only program is `names[0]`. @throws InputError */
 export function readLinuxModule(source: string, image: string): AddonModule {
-  if (!isForOthers) checkMachine({ image });
+  checkReading(image);
   const linux = { arch: process.arch, ...readImage(source, image) };
   const names = [`${linuxPrefix}${image}`];
   const hash = hashOfContent(`${image} ${linux.digest}`);
@@ -59,12 +67,16 @@ export function readLinuxModule(source: string, image: string): AddonModule {
 
 /** Returns the add-on with the program of a module. It reads no source. @throws InputError if it may not or cannot run */
 export function linuxAddonOf(module: AddonModule): Addon {
-  const [name = ''] = module.names;
   checkConsent([module]);
-  return loaded.getOrInsertComputed(`${module.hash} ${name}`, () => {
-    const origin = module.linux as ImageOrigin;
-    let image = isForOthers ? undefined : openImage(origin);
-    return { name, programs: [linuxProgram(name, () => (image ??= openImage(origin)))] };
+  return addonOfImage(module, () => openImage(module.linux as ImageOrigin));
+}
+
+/** Returns the add-on that runs the programs of an image. `open` is called once, and throws if they cannot run. */
+export function addonOfImage(module: AddonModule, open: () => LinuxImage): Addon {
+  const [name = ''] = module.names;
+  return loaded.getOrInsertComputed(`${digestOf(module)} ${name}`, () => {
+    let image = isForOthers ? undefined : open();
+    return { name, programs: [linuxProgram(name, () => (image ??= open()))] };
   });
 }
 

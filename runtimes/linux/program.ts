@@ -5,7 +5,7 @@ import { initialTable } from '../../kernel/processes/process-table.ts';
 import { reportOmission } from '../../protocol/assumptions.ts';
 import { initialApiClient } from '../api/api-client.ts';
 import { kernelProgram } from '../process/kernel-program.ts';
-import { relayDnsAnswer } from '../process/network/relaying-host.ts';
+import { relayDnsAnswer, relayedText } from '../process/network/relaying-host.ts';
 import { initialState } from '../process/process-state.ts';
 import { killedCode, type Runtime, step } from '../process/steps.ts';
 import type { LinuxImage } from './images/linux-image.ts';
@@ -21,17 +21,23 @@ import { RealProcessor } from './tracing/real-processor.ts';
 
 /** Returns the program of the containers that have an image. `open` is called when one of them runs. */
 export function linuxProgram(name: string, open: () => LinuxImage): BuiltInProgram {
+  /** Gives a container its state and its first command, at its start or at an earlier command. */
+  const prepare = (process: LinuxProcess) => {
+    if ((process.state as LinuxState | undefined) !== undefined) return;
+    const { stdin = false, tty = false } = process.input.config;
+    process.state = initialLinuxState(process, open());
+    process.actor.own(process.state.memory);
+    process.takeOverLog();
+    reportOmission(process.actor, { name: process.workload.node === undefined ? 'linux' : 'node', subject: name });
+    silenceStops();
+    commands.addCommand(process, mainArgv(process), stdin, tty);
+  };
   const runtime: Runtime<LinuxState> = {
     sleepMsMin: 0.001,
     relayDnsAnswer,
     start(process) {
-      const { stdin = false, tty = false } = process.input.config;
-      process.state = initialLinuxState(process, open());
-      process.actor.own(process.state.memory);
-      process.takeOverLog();
-      reportOmission(process.actor, { name: 'linux', subject: name });
-      silenceStops();
-      commands.addCommand(process, mainArgv(process), stdin, tty);
+      prepare(process);
+      process.state.hasStartedUp = true;
       step(runtime, process);
     },
     run(process, frames) {
@@ -48,11 +54,18 @@ export function linuxProgram(name: string, open: () => LinuxImage): BuiltInProgr
       handle(process, event);
       step(runtime, process);
     };
+  /** The same for a handler that adds a command. */
+  const ifOwn =
+    <Event>(handle: (process: LinuxProcess, event: Event) => void) =>
+    (process: LinuxProcess, event: Event) => {
+      if (process.input.workload.program === name) prepare(process);
+      ifRunning(handle)(process, event);
+    };
   return defineBuiltIn({
     ...common,
     on: {
       ...common.on,
-      'exec.run': ifRunning(commands.addExec),
+      'exec.run': ifOwn(commands.addExec),
       'input.typed': ifRunning(commands.addInput),
       'stream.broken'(process, event: { note: unknown }) {
         common.on?.['stream.broken']?.(process, event as never);
@@ -60,7 +73,9 @@ export function linuxProgram(name: string, open: () => LinuxImage): BuiltInProgr
       },
       'stream.closed': ifRunning(commands.removeViewer),
     },
-    onExec: ifRunning(commands.addProbe),
+    onData: (process, socket, text, note) =>
+      common.onData?.(process, socket, relayedText(process.state, socket, text), note),
+    onExec: ifOwn(commands.addProbe),
     onAttach(process, event) {
       commands.attach(process, event);
       return true;
@@ -94,6 +109,8 @@ function initialLinuxState(process: LinuxProcess, { files }: LinuxImage): LinuxS
     movedMounts: findMovedMounts(process.input.config, files),
     commands: new Map(),
     commandCount: 0,
+    hasStartedUp: false,
+    heldThread: undefined,
     usedBytes: 0,
     mayExceedLimit: false,
     measuredMs: 0,

@@ -36,14 +36,19 @@ export interface AddonModule {
   readonly isRecorded?: true;
 }
 
+/** The fields of a workload that decide what the image of a Node.js program has. */
+export type NodeSettings = Pick<ContainerProgram, 'include' | 'execPath'>;
+
 /** What a Node.js program runs from. */
-export interface NodeImage {
+export interface NodeImage extends NodeSettings {
   /** The path that its script was read from. */
   readonly script: string;
-  /** The `include` of its workload. */
-  readonly include?: readonly string[];
-  /** The hash by which the cache finds the image. */
+  /** The digest by which the cache finds the image. */
   readonly image: string;
+  /** The hash of Node.js and the Linux below it. Before 0.10.0, a program had neither. */
+  readonly system?: string;
+  /** The architecture of these, as `process.arch` names it. */
+  readonly arch?: string;
   /** The hash of each of its own files, and of each package. */
   readonly files: Readonly<Record<string, string>>;
   /** The version of Node.js. */
@@ -83,6 +88,16 @@ export function languageOf({ go, node, linux }: Pick<AddonModule, Language>): La
   return go !== undefined ? 'go' : node !== undefined ? 'node' : linux !== undefined ? 'linux' : undefined;
 }
 
+/** Returns the digest of the image in which the programs of a module run as real processes. */
+export function digestOf({ linux, node }: AddonModule): string | undefined {
+  return linux?.digest ?? node?.image;
+}
+
+/** Returns the settings among the fields of a workload or an image. */
+export function nodeSettingsOf({ include = [], execPath }: NodeSettings = {}): NodeSettings {
+  return { ...(include.length > 0 && { include }), ...(execPath !== undefined && { execPath }) };
+}
+
 /** Before a path, it says that the file is the script of a Node.js program, and no module with add-ons. */
 export const nodePrefix = 'node:';
 /** The same for the source of real images. It also begins the names of their programs. */
@@ -109,7 +124,16 @@ export function programNameOf(file: string, exported = 'default'): string {
 /** The defaults of an image with such a program: it opens its own ports, and a container's `args` are its arguments. */
 export const languageDefaults = {
   go: { ports: [], entrypoint: ['/main'] },
-  node: { ports: [], entrypoint: ['docker-entrypoint.sh'] },
+  node: {
+    ports: [],
+    entrypoint: ['docker-entrypoint.sh'],
+    memoryBytes: 0,
+    files: {
+      '/etc/passwd':
+        'root:x:0:0:root:/root:/bin/sh\nnode:x:1000:1000::/home/node:/bin/sh\nnobody:x:65534:65534::/:/bin/false\n',
+      '/etc/group': 'root:x:0:\nnode:x:1000:\nnobody:x:65534:\n',
+    },
+  },
   linux: { ports: [], startupMs: 0, memoryBytes: 0 },
 } as const;
 

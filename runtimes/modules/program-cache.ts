@@ -1,7 +1,7 @@
 /** A cache of built programs: a file for each, named by its hash, and records of what was last built from what. */
 
 import { createHash, randomUUID } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { syncFile } from '../../engine/disk/durable-files.ts';
 import { cacheFolder } from '../../engine/disk/folders.ts';
@@ -76,6 +76,7 @@ class ProgramCache {
       syncFile(unfinished);
       renameSync(unfinished, this.path(name));
     } catch (error) {
+      if (existsSync(unfinished)) rmSync(unfinished);
       const what = `cannot be written (${(error as NodeJS.ErrnoException).code})`;
       throw new InputError([{ file: this.path(), what, fix: 'set XDG_CACHE_HOME to another folder' }]);
     }
@@ -96,5 +97,5 @@ class ProgramCache {
 }
 
 export const goCache = new ProgramCache('go', '.wasm');
-export const nodeCache = new ProgramCache('node', '.image');
+export const nodeCache = new ProgramCache('node', '.cjs');
 export const linuxCache = new ProgramCache('linux', '.file');

@@ -2,7 +2,6 @@
 
 import { format, inspect } from 'node:util';
 import type { RaisedError } from '../process/panics.ts';
-import { preloadPath } from './reports.ts';
 
 const framesMax = 12;
 const causesMax = 20;
@@ -19,7 +18,7 @@ export interface StackCall {
 export function callsIn(stack: unknown): StackCall[] {
   const lines = String(stack).matchAll(/^ +at (?:async )?(?:(.+?) \()?(?:file:\/\/)?(\/[^:\n]+):(\d+):\d+/gm);
   const calls = [...lines].map(([, name = '<anonymous>', path = '', line = '']) => ({ name, path, line }));
-  return calls.filter(({ path }) => path !== preloadPath).slice(0, framesMax);
+  return calls.filter(({ path }) => path !== __filename).slice(0, framesMax);
 }
 
 export function isError(thrown: unknown): thrown is NodeJS.ErrnoException {

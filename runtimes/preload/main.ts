@@ -1,13 +1,16 @@
-/** The preload of every Node.js process and worker thread in a real image. It only watches, and also runs on Node.js 18. */
+/** The preload of every Node.js process and worker thread in a container. It also runs on Node.js 18. */
 
 import { createHook } from 'node:async_hooks';
+import { channel } from 'node:diagnostics_channel';
 import { writeSync } from 'node:fs';
 import Module from 'node:module';
 import { setImmediate } from 'node:timers';
 import { isMainThread } from 'node:worker_threads';
 import { reportDescriptor } from '../../kernel/processes/program-watcher.ts';
+import { serveAdapter } from './adapter/serve-adapter.ts';
+import { type TlsHandle, watchCertificate } from './certificates.ts';
 import { describeUncaught } from './exceptions.ts';
-import { type CallOf, type ProgramReports, preloadPath, timerReporter } from './reports.ts';
+import { adapterPreloadPath, type CallOf, type ProgramReports, timerReporter } from './reports.ts';
 import { ActorWatcher } from './statecharts/actor-watcher.ts';
 import { onXState } from './statecharts/xstate-modules.ts';
 
@@ -34,10 +37,11 @@ function watchExceptions(): void {
   };
 }
 
-function watchTimers(): void {
+function watchResources(): void {
   const note = timerReporter((ms) => tell('timer', ms));
   const init = (_id: number, type: string, _cause: number, resource: object) => {
     if (type === 'Timeout') note(Reflect.get(resource, '_idleTimeout'));
+    else if (type === 'TLSWRAP') watchCertificate(resource as TlsHandle, (what) => tell('omit', what));
   };
   createHook({ init, trackPromises: false }).enable();
 }
@@ -83,9 +87,36 @@ function watchStatecharts(): void {
   });
 }
 
+/** Calls a function with what the main script exports, once that has run. */
+function afterMainScript(handle: (exported: unknown) => void): void {
+  const imports = channel('tracing:module.import:asyncEnd');
+  const finish = (exported: unknown) => {
+    imports.unsubscribe(onImport);
+    handle(exported);
+  };
+  const onImport = (message: unknown) => {
+    const { parentURL, result } = message as { parentURL?: string; result?: unknown };
+    if (parentURL === undefined && result !== undefined) finish(result);
+  };
+  imports.subscribe(onImport);
+  process.nextTick(() => {
+    if (process.mainModule?.loaded) finish(process.mainModule.exports);
+  });
+}
+
+/** A mistake in an adapter is no failure of its server. */
+function rejectAdapter(text: string): never {
+  write(2, `${text}\n`);
+  tell('panic', { text, stack: [], words: '' });
+  process.exit(1);
+}
+
 // Children get the preload from the kernel, and not from these arguments.
-process.execArgv = process.execArgv.filter((argument) => !argument.endsWith(preloadPath));
+process.execArgv = process.execArgv.filter((argument) => !argument.endsWith(__filename));
 // The exception of a worker is an event for its parent.
 if (isMainThread) watchExceptions();
-watchTimers();
+watchResources();
 watchStatecharts();
+// A forked child may export the same names for its parent.
+if (isMainThread && process.send === undefined)
+  afterMainScript((exported) => serveAdapter(exported, __filename === adapterPreloadPath, rejectAdapter));

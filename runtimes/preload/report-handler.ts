@@ -38,6 +38,10 @@ export class ReportHandler implements ProgramReports {
   panic(panic: RaisedError): void {
     logPanic(this.#process, panic);
   }
+
+  omit(what: string): void {
+    this.#process.notSimulated(what);
+  }
 }
 
 /** Lets the actors stop whose process has ended while its container goes on. */

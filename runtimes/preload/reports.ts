@@ -12,6 +12,8 @@ export interface ProgramReports {
   statechart(step: StatechartStep): void;
   /** An exception that nothing has caught. */
   panic(panic: RaisedError): void;
+  /** Something that is not simulated. */
+  omit(what: string): void;
 }
 
 export type CallOf<Calls> = {
@@ -20,6 +22,8 @@ export type CallOf<Calls> = {
 
 /** Where a container has the preload. No listing shows it. */
 export const preloadPath = '/.troupe-preload.cjs';
+/** Under this name, it fails unless the script exports an adapter. */
+export const adapterPreloadPath = '/.troupe-adapter.cjs';
 
 const timerSecondsMax = 600;
 

@@ -3,14 +3,13 @@
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type * as Esbuild from 'esbuild';
-import { hashOfContent, nodeCache } from '../modules/program-cache.ts';
+import { nodeCache } from '../modules/program-cache.ts';
 
 /** By their paths in the folder of the runtimes. */
 export const scripts = {
-  // A program may replace these globals.
-  'node/inside': { external: ['internal/*'], banner: { js: 'const { process, Buffer } = globalThis;' } },
+  'node/image/typescript-hooks': { minifyWhitespace: true },
   // Its size shows in a program's memory, so it must have no path of this machine. An old Node.js only has to parse it.
-  preload: {
+  'preload/main': {
     minifyWhitespace: true,
     target: 'node14',
     banner: { js: "if (parseInt(require('process').versions.node) < 18) return;" },
@@ -23,7 +22,7 @@ const made = new Map<ScriptName, string>();
 /** Bundles a script from the source of the runtimes. */
 export function bundleScript(name: ScriptName, runtimes: string): string {
   const { buildSync }: typeof Esbuild = createRequire(import.meta.url)('esbuild');
-  const entryPoints = [`${runtimes}/${name}/main.ts`];
+  const entryPoints = [`${runtimes}/${name}.ts`];
   const { outputFiles } = buildSync({ ...scripts[name], entryPoints, bundle: true, write: false, platform: 'node' });
   return outputFiles[0]?.text ?? '';
 }
@@ -32,9 +31,5 @@ export function bundleScript(name: ScriptName, runtimes: string): string {
 export function scriptFile(name: ScriptName): string {
   const runtimes = fileURLToPath(new URL('..', import.meta.url));
   if (import.meta.url.endsWith('.js')) return `${runtimes}${name}.cjs`;
-  return made.getOrInsertComputed(name, () => {
-    const text = bundleScript(name, runtimes);
-    nodeCache.write(`${hashOfContent(text)}.cjs`, text);
-    return nodeCache.path(`${hashOfContent(text)}.cjs`);
-  });
+  return made.getOrInsertComputed(name, () => nodeCache.store(Buffer.from(bundleScript(name, runtimes))).file);
 }

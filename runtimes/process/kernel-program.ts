@@ -21,7 +21,7 @@ import type { NameRefused, NameResolved } from '../../protocol/messages/network.
 import { apiHandlers, isApiNote } from '../api/api-client.ts';
 import { relayRequest } from '../clients/client-layers.ts';
 import { ContainerHost, networkOf } from './container-host.ts';
-import { responseOf } from './network/dns-queries.ts';
+import { noteDnsAnswer, responseOf } from './network/dns-queries.ts';
 import type { Frame } from './network/frames.ts';
 import { apiClientOf, lookupFrame } from './network/network.ts';
 import type { KernelNote, KernelProcess, UnchangedState } from './process-state.ts';
@@ -47,6 +47,7 @@ export function kernelProgram<State extends UnchangedState>(
   const takeDnsReply = (process: KernelProcess<State>, event: NameResolved | NameRefused) => {
     const { dns } = (event.note ?? {}) as { dns?: DnsQuery };
     if ((process.state as State | undefined)?.hasEnded !== false || dns === undefined) return;
+    noteDnsAnswer(process, dns, responseOf(event));
     if (dns.connection === undefined) handleDnsAnswer(networkOf(process), dns, responseOf(event));
     else runtime.relayDnsAnswer?.(process.state, dns, responseOf(event));
     step(runtime, process);

@@ -15,7 +15,7 @@ import type { Computation, ComputingMeter } from '../../runtimes/process/computa
 export class LongComputations implements Recorder {
   readonly #engine: Engine;
   readonly #pods: () => readonly Pod[];
-  /** The addresses of the containers that run Linux programs. */
+  /** The addresses of the containers that run Linux or Node.js programs. */
   readonly #containers = new Set<string>();
   /** By the names of containers. */
   readonly #longest = new Map<string, Computation & { readonly allowedMs: number }>();
@@ -35,7 +35,8 @@ export class LongComputations implements Recorder {
   }
 
   reported(address: string, evidence: Evidence): void {
-    if (evidence.type === 'omission.found' && evidence.omission.name === 'linux') this.#containers.add(address);
+    const name = evidence.type === 'omission.found' && evidence.omission.name;
+    if (name === 'linux' || name === 'node') this.#containers.add(address);
   }
 
   ended({ address }: { address: string }): void {

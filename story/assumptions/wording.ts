@@ -65,7 +65,7 @@ const wordings: Partial<Record<AssumptionName, (parts: Parts) => string>> = {
   go: ({ subjects, word }) =>
     `${list(subjects)} ${word('uses', 'use')} no CPU time, and goroutines switch only where they block, unlock or make a system call, so most data races do not show`,
   node: ({ subjects, word }) =>
-    `${list(subjects)} ${word('uses', 'use')} no CPU time, and ${word('its', 'their')} memory is not measured, so no limit slows or ends ${word('it', 'them')}`,
+    `${list(subjects)} ${word('uses', 'use')} no CPU time, so no limit slows ${word('it', 'them')}`,
   linux: ({ subjects, word }) =>
     `${list(subjects.map((name) => name.replace(/^linux:/, '')))} ${word('uses', 'use')} no CPU time, and one thread runs at a time until its next system call, so most data races do not show`,
   'outside-servers': ({ subjects, word }) =>
@@ -140,7 +140,7 @@ const briefs: Partial<Record<AssumptionName, (subjects: readonly string[]) => st
   fields: () => 'programs work within their securityContext',
   'uncalled-services': (all) => `nothing calls ${list(all)}`,
   go: () => 'Go programs use no CPU time and show few data races',
-  node: () => 'Node.js programs use no CPU time and no memory',
+  node: () => 'Node.js programs use no CPU time',
   linux: () => 'Linux programs use no CPU time and show few data races',
   'fast-forward': () => 'idle heartbeats change nothing',
 };

@@ -112,6 +112,10 @@ const workload: Schema = {
       description:
         'Hidden or ignored files and folders that the image of `node` needs, relative to its `package.json`.',
     },
+    execPath: textSchema(
+      "The `node` that runs that script, absolute or relative to its `package.json`. By default it is Troupe's own.",
+      './node_modules/node/bin/node',
+    ),
     applies: manifests('Manifests that it applies to the cluster after it starts: files, or objects.'),
   },
 };

@@ -4,7 +4,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, wr
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { nodeCache } from '../../runtimes/modules/program-cache.ts';
+import { contentOf, findLayer, type Layer } from '../../runtimes/linux/images/layer-cache.ts';
+import { findStoredImage } from '../../runtimes/linux/images/stored-image.ts';
 import { changedFiles, readNodeModule } from '../../runtimes/node/modules.ts';
 import { NodePods } from './pods.ts';
 
@@ -123,9 +124,13 @@ test('an edit that keeps the size of a file makes another image', () => {
 
 /** Returns the files of a project that are in the image of its first one. */
 function packed(files: Files, include: readonly string[] = [], folder = project(files)): string[] {
-  const { node } = readNodeModule(join(folder, Object.keys(files)[0] ?? ''), include);
-  const image = readFileSync(nodeCache.find(node?.image ?? '') ?? '', 'latin1');
-  return Object.keys(files).filter((name) => `${files[name]}`.includes(`<${name}>`) && image.includes(`<${name}>`));
+  const { node } = readNodeModule(join(folder, Object.keys(files)[0] ?? ''), { include });
+  const layers = findStoredImage(node?.image)?.layers.slice(2) ?? [];
+  const texts = layers.flatMap((digest) => {
+    const layer = findLayer(digest) as Layer;
+    return layer.entries.map(({ type }, i) => (type === 'file' ? readFileSync(contentOf(layer, i), 'latin1') : ''));
+  });
+  return Object.keys(files).filter((name) => texts.some((text) => text.includes(`<${name}>`)));
 }
 
 /** Returns files that can be recognized in an image. */

@@ -18,20 +18,13 @@ function refuse(owner: object, ...names: string[]): void {
 
 refuse(Server.prototype, 'listen');
 refuse(Socket.prototype, 'connect');
-// The process of a Node.js program in a pod is a part of its run, and waits for no real clock.
-const processes = childProcess.ChildProcess.prototype as unknown as { spawn(options: { args: string[] }): unknown };
-const { spawn } = processes;
-refuse(processes, 'spawn');
-const { spawn: refusedSpawn } = processes;
-processes.spawn = function (options) {
-  return (options.args.includes('--expose-internals') ? spawn : refusedSpawn).call(this, options);
-};
-// The image of such a program leaves out what git ignores. It asks git about that, and does without where there is none.
+refuse(childProcess.ChildProcess.prototype, 'spawn');
+// The image of a Node.js program asks git what it ignores, and ldd for the libraries of Node.js.
 const { spawnSync } = childProcess;
 refuse(childProcess, 'spawnSync', 'execSync', 'execFileSync');
 const { spawnSync: refusedSpawnSync } = childProcess;
 Reflect.set(childProcess, 'spawnSync', (...args: Parameters<typeof spawnSync>) =>
-  (args[0] === 'git' && /exclude/.test(`${args[1]}`) ? spawnSync : refusedSpawnSync)(...args),
+  (args[0] === 'ldd' || (args[0] === 'git' && /exclude/.test(`${args[1]}`)) ? spawnSync : refusedSpawnSync)(...args),
 );
 syncBuiltinESMExports();
 

@@ -1,7 +1,7 @@
 /** Which actors are processes of users' code, and what the search has to know of each. */
 
 import type { Engine } from '../../../engine/engine.ts';
-import { unchangedProgramOf } from '../../../protocol/container-program.ts';
+import { hasRealImage, unchangedProgramOf } from '../../../protocol/container-program.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import type { ContainerInput } from '../../../protocol/messages/container.ts';
 import type { Pod } from '../../../protocol/objects.ts';
@@ -32,8 +32,7 @@ export function containerAt(
     node: nodeOf(address),
     pod: { labels, isRestarted: pod.spec.restartPolicy !== 'Never', hasReadinessProbe: 'readinessProbe' in spec },
     claims: ownClaimsOf(pod),
-    ...(workload.node !== undefined && { lacksPings: true }),
-    ...(workload.linux !== undefined && { hasRealImage: true }),
+    ...(hasRealImage(workload) && { lacksPings: true, hasRealImage: true }),
     runs: clients
       ? 'clients'
       : unchangedProgramOf(workload)

@@ -10,9 +10,8 @@ import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { binaryOf } from '../../../runtimes/go/modules.ts';
-import { type AddonModule, languageOf } from '../../../runtimes/modules/addon-module.ts';
-import { goCache, nodeCache } from '../../../runtimes/modules/program-cache.ts';
-import { imageOf } from '../../../runtimes/node/modules.ts';
+import { type AddonModule, digestOf } from '../../../runtimes/modules/addon-module.ts';
+import { goCache } from '../../../runtimes/modules/program-cache.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { packageFolder } from '../../../story/shipped-experiments.ts';
 import type { TrialJob } from '../trial/worker.ts';
@@ -36,9 +35,7 @@ export function packJob(job: TrialJob, included: readonly string[]): Uint8Array 
   const paths = [...[...changes.values()].map(({ path }) => path), ...code, ...included.flatMap(filesAt)];
   const files = new Map(paths.map((path) => [pathFromRoot(path), readFileSync(path)]));
   const { addons = [] } = job.script.story.cluster ?? {};
-  for (const module of addons)
-    if ((module.go ?? module.node) !== undefined)
-      files.set(builtName(module), readFileSync(module.node ? imageOf(module) : binaryOf(module)));
+  for (const module of addons) if (module.go !== undefined) files.set(builtName(module), readFileSync(binaryOf(module)));
   const script = withPaths(job.script, pathFromRoot, builtName);
   return gzipSync(serialize({ job: { ...job, script }, files, images: imagesOfJob(addons) } satisfies PackedJob));
 }
@@ -65,14 +62,14 @@ function withPaths(
   const { cluster } = script.story;
   const addons = cluster?.addons?.map((module) => ({
     ...module,
-    file: module.linux ? module.file : languageOf(module) === undefined ? move(module.file) : moveBuilt(module),
+    file: digestOf(module) ? module.file : module.go === undefined ? move(module.file) : moveBuilt(module),
   }));
   const story = addons === undefined ? script.story : { ...script.story, cluster: { ...cluster, addons } };
   return { ...script, story, folder: move(script.folder), changes: new Map(changes), code: script.code.map(move) };
 }
 
-function builtName({ hash, node }: AddonModule): string {
-  return node === undefined ? `${hash}${goCache.ending}` : `${node.image}${nodeCache.ending}`;
+function builtName({ hash }: AddonModule): string {
+  return `${hash}${goCache.ending}`;
 }
 
 /** Modules may import `troupe/testing`, which Node looks for in the folders above them. */

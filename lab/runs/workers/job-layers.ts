@@ -1,5 +1,5 @@
 /**
- * The layers of a job's real images. The job lists their entries, and a worker asks the lab for the contents of those
+ * The layers of a job's real images and Node.js programs. The job lists their entries, and a worker asks the lab for the contents of those
  * that its cache lacks: all files of a layer in a row, part by part. The machine's own programs have no layers.
  */
 
@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { contentOf, findLayer, type LayerEntry, storeLayer } from '../../../runtimes/linux/images/layer-cache.ts';
 import { findStoredImage, type StoredImage, storeImage } from '../../../runtimes/linux/images/stored-image.ts';
-import type { AddonModule } from '../../../runtimes/modules/addon-module.ts';
+import { type AddonModule, digestOf } from '../../../runtimes/modules/addon-module.ts';
 import type { LayerRequest } from './lab-messages.ts';
 
 /** What a job says about its images. */
@@ -18,8 +18,12 @@ export interface JobImages {
   readonly layers: ReadonlyMap<string, readonly LayerEntry[]>;
 }
 
+function imagesOf(modules: readonly AddonModule[]): StoredImage[] {
+  return modules.flatMap((module) => findStoredImage(digestOf(module)) ?? []);
+}
+
 export function imagesOfJob(modules: readonly AddonModule[] = []): JobImages {
-  const images = modules.flatMap(({ linux }) => findStoredImage(linux?.digest) ?? []);
+  const images = imagesOf(modules);
   const digests = images.flatMap(({ layers }) => layers);
   return { images, layers: new Map(digests.map((digest) => [digest, findLayer(digest)?.entries ?? []])) };
 }
@@ -44,7 +48,7 @@ export function answerLayerRequest(
   modules: readonly AddonModule[],
   maxBytes: number,
 ): Uint8Array {
-  const layer = modules.some(({ linux }) => linux?.layers.includes(digest)) ? findLayer(digest) : undefined;
+  const layer = imagesOf(modules).some(({ layers }) => layers.includes(digest)) ? findLayer(digest) : undefined;
   if (layer === undefined) return new Uint8Array();
   // Compression makes some contents a little longer.
   const end = offset + Math.floor(maxBytes / 2);

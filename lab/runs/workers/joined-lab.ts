@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib';
 import type { JetStreamManager } from '@nats-io/jetstream';
 import type { NatsConnection } from 'nats';
 import { InputError, type Mistake } from '../../../protocol/text/input-error.ts';
-import { checkMachine } from '../../../runtimes/linux/modules.ts';
+import { findImageProblem } from '../../../runtimes/linux/modules.ts';
 import { verdictOf } from '../../../story/verdict.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import type { TrialJob } from '../trial/worker.ts';
@@ -186,7 +186,8 @@ export class JoinedLab {
   async #fetchJob(): Promise<TrialJob> {
     const { connection, onNotice } = this.#context;
     const { job, images } = unpackJob(await this.#queue.readJob(), this.#folder);
-    for (const { linux } of job.script.story.cluster?.addons ?? []) if (linux !== undefined) checkMachine(linux);
+    const problem = findImageProblem(job.script.story.cluster?.addons);
+    if (problem !== undefined) throw new InputError([problem]);
     await fetchImages(images, this.#folder, async (request) => {
       this.signal.throwIfAborted();
       if (request.offset === 0) onNotice(`fetching the layer ${request.layer}`);

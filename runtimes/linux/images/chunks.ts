@@ -10,11 +10,12 @@ export type Chunks = Iterable<Uint8Array>;
 const chunkBytes = 2 ** 18;
 const tarBlockBytes = 512;
 
-export function* chunksOfFile(path: string): Chunks {
+/** For many small files, `expectedBytes` saves memory. */
+export function* chunksOfFile(path: string, expectedBytes = chunkBytes): Chunks {
   const descriptor = openSync(path, 'r');
   try {
     for (;;) {
-      const chunk = Buffer.allocUnsafe(chunkBytes);
+      const chunk = Buffer.allocUnsafe(Math.min(expectedBytes || 1, chunkBytes));
       const length = readSync(descriptor, chunk);
       if (length === 0) return;
       yield chunk.subarray(0, length);

@@ -26,7 +26,7 @@ export function readImage(given: string, image: string): ImageOrigin {
   const source = given === dockerSource ? given : realPathOf(given);
   const stored = source === machineSource ? machineImage() : storedImageOf(source, given, image);
   const { digest, layers, config } = stored;
-  const { files } = open(stored, source);
+  const { files } = openStoredImage(stored, source);
   if (source !== machineSource) checkShell(files, given);
   const defaults = {
     entrypoint: config.Entrypoint ?? [],
@@ -79,10 +79,11 @@ function textAt(files: ImageFiles, path: string): string {
 export function findImage({ source, digest }: ImageOrigin): LinuxImage | undefined {
   if (opened.has(digest)) return opened.get(digest);
   const stored = source === machineSource ? machineImage() : findStoredImage(digest);
-  return stored?.digest === digest ? open(stored, source) : undefined;
+  return stored?.digest === digest ? openStoredImage(stored, source) : undefined;
 }
 
-function open({ digest, layers, config }: StoredImage, source: string): LinuxImage {
+/** `source` names it in an error. @throws InputError */
+export function openStoredImage({ digest, layers, config }: StoredImage, source: string): LinuxImage {
   const variables = (config.Env ?? []).map((line) => {
     const [name = '', ...value] = line.split('=');
     return [name, value.join('=')];

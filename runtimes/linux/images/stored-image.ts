@@ -33,7 +33,7 @@ export function findStoredImage(digest: unknown): StoredImage | undefined {
 
 /** @throws InputError */
 export function storeImage(image: StoredImage): void {
-  linuxCache.write(recordOf(image.digest), JSON.stringify(image));
+  if (findStoredImage(image.digest) === undefined) linuxCache.write(recordOf(image.digest), JSON.stringify(image));
 }
 
 /** Returns what `unpack` returns, and calls it only once for a `state` of its source. @throws InputError */

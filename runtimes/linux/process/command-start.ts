@@ -109,7 +109,11 @@ function openStreams(k: ProcessKernel, command: Command): void {
 /** As Go's `exec.LookPath`. */
 function lookUp(k: ProcessKernel, name: string, searchPath: string): string | undefined {
   const { system } = k.tree;
-  const inodeAt = (path: string) => system.find(k.resolve(workingDirectory, path)).inode;
+  const inodeAt = (given: string) => {
+    const { inode, path } = system.find(k.resolve(workingDirectory, given));
+    if (inode === undefined) system.store.realImage?.noteMissing?.(path);
+    return inode;
+  };
   if (name.includes('/')) return inodeAt(name) && name;
   const paths = searchPath.split(':').map((folder) => `${folder || '.'}/${name}`);
   return paths.find((path) => inodeAt(path)?.type === 'file' && (inodeAt(path)?.mode ?? 0) & 0o111);

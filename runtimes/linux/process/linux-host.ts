@@ -3,31 +3,39 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import type { WakeTimer } from '../../../kernel/calls/waits.ts';
 import { FileSystem } from '../../../kernel/files/file-system.ts';
-import type { ImageFiles, MountedImage } from '../../../kernel/files/image-files.ts';
-import { joinPath, mountPointsOf, parentOf } from '../../../kernel/files/mounts.ts';
+import type { ImageEntry, ImageFiles, MountedImage } from '../../../kernel/files/image-files.ts';
+import { joinPath, mountPointsOf, parentOf, pathBelow } from '../../../kernel/files/mounts.ts';
 import { withProcessFiles } from '../../../kernel/processes/proc-files.ts';
 import type { ProcessKernel } from '../../../kernel/processes/process-kernel.ts';
 import { addTimer, removeTimer } from '../../../kernel/processes/timers.ts';
+import { reportOmission } from '../../../protocol/assumptions.ts';
 import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
-import { preloadPath } from '../../preload/reports.ts';
+import { adapterPreloadPath, preloadPath } from '../../preload/reports.ts';
 import { RelayingHost } from '../../process/network/relaying-host.ts';
-import { preloadEntry } from './node-watcher.ts';
+import type { LinuxImage } from '../images/linux-image.ts';
+import { isWatched, preloadEntry } from './node-watcher.ts';
 import type { LinuxProcess, LinuxState } from './state.ts';
 
 export class LinuxHost extends RelayingHost {
   /** The kernel of the step, whose processes `/proc` shows. */
   kernel!: ProcessKernel;
   readonly #state: LinuxState;
-  readonly #files: ImageFiles;
+  readonly #process: LinuxProcess;
+  readonly #image: LinuxImage;
 
-  constructor(process: LinuxProcess, files: ImageFiles) {
+  constructor(process: LinuxProcess, image: LinuxImage) {
     super(process);
     this.#state = process.state;
-    this.#files = files;
+    this.#process = process;
+    this.#image = image;
   }
 
   override get executable() {
     return undefined;
+  }
+
+  protected override takesStandIn() {
+    return isWatched(this.kernel.process);
   }
 
   override monotonic() {
@@ -44,14 +52,31 @@ export class LinuxHost extends RelayingHost {
   }
 
   override fileSystem() {
-    const files = this.#files;
     const realImage: MountedImage = {
-      entryAt: (path) => (path === preloadPath ? preloadEntry() : files.entryAt(path)),
-      namesAt: (directory) => files.namesAt(directory),
+      entryAt: (path) => this.#entryAt(path),
+      namesAt: (directory) => this.#image.files.namesAt(directory),
       movedMounts: this.#state.movedMounts,
       read: readRealFile,
+      noteMissing: (path) => this.#noteMissing(path),
     };
     return new FileSystem({ ...withProcessFiles(super.fileSystem().store, this.kernel), realImage });
+  }
+
+  #entryAt(path: string): ImageEntry | undefined {
+    if (path === preloadPath || path === adapterPreloadPath) return preloadEntry();
+    const { files, userFolder } = this.#image;
+    const entry = files.entryAt(path);
+    const { uid, gid } = this.user;
+    const isUsers = uid !== 0 && userFolder !== undefined && pathBelow(userFolder, path) !== undefined;
+    return entry && isUsers ? { ...entry, uid, gid } : entry;
+  }
+
+  #noteMissing(path: string): void {
+    const { name, env } = this.config;
+    const found = this.#image.describeMissing?.(path, env);
+    if (found === undefined) return;
+    const text = `the container ${name} has asked for ${found.text}`;
+    reportOmission(this.#process.actor, { name: 'commands', subject: found.subject, text });
   }
 }
 

@@ -8,14 +8,14 @@ import type { Process } from '../../../kernel/processes/process-table.ts';
 import type { ProgramWatcher } from '../../../kernel/processes/program-watcher.ts';
 import { reportOmission } from '../../../protocol/assumptions.ts';
 import { ReportHandler, stopEndedActors } from '../../preload/report-handler.ts';
-import { type CallOf, type ProgramReports, preloadPath } from '../../preload/reports.ts';
+import { adapterPreloadPath, type CallOf, type ProgramReports, preloadPath } from '../../preload/reports.ts';
 import { scriptFile } from '../../preload/scripts.ts';
 import { isOfMainCommand, type LinuxProcess } from './state.ts';
 
 const nodePath = /\/node(js)?$/;
 
 export function preloadEntry(): ImageEntry {
-  const source = scriptFile('preload');
+  const source = scriptFile('preload/main');
   return { type: 'file', mode: 0o444, uid: 0, gid: 0, size: statSync(source).size, modifiedMs: 0, source };
 }
 
@@ -28,6 +28,11 @@ function findObstacle({ argv, env }: Process): string | undefined {
   return isRestricted ? 'with --permission' : undefined;
 }
 
+/** Returns whether a process has the preload. */
+export function isWatched(process: Process): boolean {
+  return nodePath.test(process.executable) && isOfMainCommand(process) && findObstacle(process) === undefined;
+}
+
 /** An exception is how a probe may say no, so only the container's own command and its children are watched. */
 export function nodeWatcher(process: LinuxProcess, kernel: () => ProcessKernel): ProgramWatcher {
   return {
@@ -35,7 +40,9 @@ export function nodeWatcher(process: LinuxProcess, kernel: () => ProcessKernel):
       const started = kernel().process;
       if (!nodePath.test(started.executable) || !isOfMainCommand(started)) return undefined;
       const obstacle = findObstacle(started);
-      if (obstacle === undefined) return `--require=${preloadPath}`;
+      const { node, clients } = process.workload;
+      const isAdapter = node !== undefined && clients !== undefined && clients.adapter === undefined && started.pid === 1;
+      if (obstacle === undefined) return `--require=${isAdapter ? adapterPreloadPath : preloadPath}`;
       const text = `Troupe cannot see the exceptions and statecharts of Node.js ${obstacle}, in the container ${process.input.config.name}`;
       reportOmission(process.actor, { name: 'programs', subject: started.executable, text });
       return undefined;

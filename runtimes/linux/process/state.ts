@@ -39,6 +39,9 @@ export interface LinuxState extends RelayingState, ContainerKernelState, Reporte
   readonly movedMounts: Map<string, string>;
   readonly commands: Map<number, Command>;
   commandCount: number;
+  /** Whether its `startupMs` is over. Probes and hooks may run before that, while the first command's thread is held. */
+  hasStartedUp: boolean;
+  heldThread: number | undefined;
   /** What its processes had touched when that was last measured, and when that was. */
   usedBytes: number;
   measuredMs: number;

@@ -60,7 +60,7 @@ export class LinuxStep implements Supervisor {
   constructor(process: LinuxProcess, image: LinuxImage) {
     const { state, input } = process;
     const machine = input.machine ?? usualMachine;
-    const host = new LinuxHost(process, image.files);
+    const host = new LinuxHost(process, image);
     this.interleaveMs = process.interleaveMs;
     this.#process = process;
     this.#state = state;
@@ -129,9 +129,19 @@ export class LinuxStep implements Supervisor {
       if (error !== undefined && command.number === mainCommand)
         this.#exit = [128, 'StartError', taskError(`error during container init: ${error}`)];
       else if (error !== undefined) endCommand(process, command, 0, error);
-      else this.#awaitSurroundings(command);
+      else if (command.number !== mainCommand) this.#awaitSurroundings(command);
+      else this.#state.heldThread = this.#state.waits.woken.pop();
     } else if (command.isCancelled) endProcess(k, command.process, signals.kill);
+    if (command.number === mainCommand) this.#releaseFirstThread(command);
     if (command.process !== undefined) this.#passInput(command);
+  }
+
+  #releaseFirstThread(command: Command): void {
+    const state = this.#state;
+    if (state.heldThread === undefined || !state.hasStartedUp) return;
+    state.waits.woken.push(state.heldThread);
+    state.heldThread = undefined;
+    this.#awaitSurroundings(command);
   }
 
   /** The first command begins with the counters of `/proc`, and a later one with what other containers have written. */

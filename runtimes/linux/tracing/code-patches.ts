@@ -1,8 +1,10 @@
 /** The changes that the code of a file gets when it is mapped, so that it sees the fixed processor. */
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
+import { currentFingerprint } from '../../../engine/process/code-version.ts';
 import { protections } from '../../../kernel/memory/address-space.ts';
 import { type ElfFile, parseElf, segmentTypes } from '../../../kernel/processes/elf-files.ts';
+import { hashOfContent, linuxCache } from '../../modules/program-cache.ts';
 import type { Architecture } from '../processors/architecture.ts';
 
 /** The eight bytes that a place in a file gets. */
@@ -14,6 +16,24 @@ export interface Patch {
 const sectionHeaderBytes = 64;
 /** SHF_EXECINSTR */
 const hasInstructions = 4;
+
+/** A smaller file is searched faster than a record is written. */
+const recordedBytesMin = 2 ** 20;
+const known = new Map<string, readonly Patch[]>();
+
+/** Returns the patches of a file that does not change. For a large one, such as `node`, the cache keeps them. */
+export function patchesOfImageFile(path: string, architecture: Architecture): readonly Patch[] {
+  return known.getOrInsertComputed(path, () => {
+    const { size, ino, ctimeMs } = statSync(path);
+    if (size < recordedBytesMin) return findPatches(path, architecture);
+    const record = `${hashOfContent(`${currentFingerprint('actors')} ${path} ${size} ${ino} ${ctimeMs}`)}.patches`;
+    const recorded = linuxCache.read<[offset: number, word: string][]>(record);
+    if (recorded !== undefined) return recorded.map(([offset, word]) => ({ offset, word: Buffer.from(word, 'hex') }));
+    const patches = findPatches(path, architecture);
+    linuxCache.write(record, JSON.stringify(patches.map(({ offset, word }) => [offset, word.toString('hex')])));
+    return patches;
+  });
+}
 
 export function findPatches(path: string, architecture: Architecture): readonly Patch[] {
   const file = readFileSync(path);

@@ -15,7 +15,7 @@ import { pageBytes } from '../../../protocol/files/pages.ts';
 import { architecture } from '../processors/own-architecture.ts';
 import { vdsoAt } from '../processors/stub-layout.ts';
 import { getWord, setWord } from '../processors/words.ts';
-import { findPatches, type Patch } from './code-patches.ts';
+import { findPatches, patchesOfImageFile } from './code-patches.ts';
 import { stubDescriptors } from './copies.ts';
 import { leaveCore } from './cores.ts';
 import { firstProcess } from './first-process.ts';
@@ -32,9 +32,6 @@ const auxiliaryVector = [...architecture.auxiliaryVector, [33, vdsoAt]] as const
 
 /** A fork that has stopped so often is not just on its way to `execve`. */
 const lastingStops = 128;
-
-/** By the paths of real files, which never change. */
-const knownPatches = new Map<string, readonly Patch[]>();
 
 /** Its state is private, so whatever lists the state of an actor sees nothing of it. */
 export class RealProcessor extends SavesItself implements Processor {
@@ -190,8 +187,7 @@ export class RealProcessor extends SavesItself implements Processor {
       ['close', stubDescriptors.mapped],
     );
     if (isShared || !(protection & protections.execute)) return;
-    const find = () => findPatches(path, architecture);
-    for (const patch of from === path ? knownPatches.getOrInsertComputed(path, find) : find()) {
+    for (const patch of from === path ? patchesOfImageFile(path, architecture) : findPatches(path, architecture)) {
       const at = start + patch.offset - offset;
       if (start <= at && at < end) tracee.patch(at, patch.word);
     }

@@ -1,149 +1,165 @@
-/** Builds the image of a program, unless the cache has one of the same files. */
+/** Builds the image of a program, in four layers: a small Linux, Node.js, the installed packages, and the user's files. */
 
-import { readFileSync, statSync } from 'node:fs';
-import { basename, relative } from 'node:path';
+import { readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, relative, resolve } from 'node:path';
 import { secretKinds } from '../../../engine/disk/output-kinds.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
-import { hashOfContent, nodeCache } from '../../modules/program-cache.ts';
-import { type ImageEntry, type ImageFile, type ImageIndex, imageFolder, indexLengthBytes } from './image-format.ts';
-import { codePattern, ImportResolver, typeScriptPattern } from './imports.ts';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
+import { chunksOfFile, digestOfBytes } from '../../linux/images/chunks.ts';
+import { storeImage } from '../../linux/images/stored-image.ts';
+import { languageDefaults, type NodeImage, type NodeSettings } from '../../modules/addon-module.ts';
+import { hashOfContent } from '../../modules/program-cache.ts';
+import { scriptFile } from '../../preload/scripts.ts';
+import { codePattern, ImportResolver, isFile, typeScriptPattern } from './imports.ts';
+import { type Contents, type MadeLayer, makeLayer, makeOnce, versionOf } from './layers.ts';
 import { type Layout, layOut } from './layout.ts';
+import type { StoredProgram } from './open-image.ts';
+import { packageFolderOf } from './packages.ts';
+import { compiledFolder, imageFolder, typeScriptModule } from './places.ts';
+import { nodeLayer, systemLayer } from './system.ts';
 import { Compiler } from './typescript.ts';
 
-export interface BuiltImage {
-  /** The hash of the image. */
-  readonly hash: string;
-  /** That of its code alone, which stays the same when a story or a report in the program's folder changes. */
+export interface BuiltImage extends Pick<NodeImage, 'image' | 'system' | 'files' | 'version'> {
+  /** The hash of its code alone, which stays the same when a story or a report in the program's folder changes. */
   readonly codeHash: string;
-  /** The hash of each of the program's own files, and of each package. */
-  readonly files: Readonly<Record<string, string>>;
   /** The program's package, and the script in it. */
   readonly name: string;
 }
 
-/** Raise this when the same files give another image. */
-const builderVersion = 3;
-const imageBytesMax = 2 ** 30;
+/** A layer, and the hash of each of the user's files or each package in it. */
+interface HashedLayer {
+  readonly digest: string;
+  readonly parts: Readonly<Record<string, string>>;
+}
 
-class ImageWriter {
-  readonly root: Record<string, ImageEntry> = Object.create(null);
-  readonly #contents: Uint8Array[] = [];
-  #bytes = 0;
+const layerBytesMax = 4 * 2 ** 30;
 
-  add(content: Uint8Array, isExecutable = false): ImageFile {
-    this.#contents.push(content);
-    this.#bytes += content.length;
-    return [this.#bytes - content.length, content.length, isExecutable ? 1 : 0];
-  }
+/** As in the official images, the arguments can be a command or a script. All others are for the program's script. */
+function entrypointOf(entry: string, isTyped: boolean): string {
+  const node = isTyped ? `node --require=${typeScriptModule}` : 'node';
+  return `#!/bin/sh
+case "\${1##*/}" in
+  node | nodejs | npm | npx | pnpm | yarn | tsx | ts-node | sh | bash | tini* | dumb-init | catatonit) exec "$@" ;;
+  -*) ;;
+  *.[jt]s | *.[cm][jt]s | *.[jt]sx) exec ${node} "$@" ;;
+esac
+exec ${node} ${shellQuote(entry)} "$@"
+`;
+}
 
-  /** An imported file takes the place of a link on its way. */
-  put(path: string, entry: ImageEntry): void {
-    const names = relative(imageFolder, path).split('/');
-    let directory = this.root;
-    for (const name of names.slice(0, -1)) {
-      if (typeof directory[name] !== 'object') directory[name] = Object.create(null);
-      directory = directory[name] as typeof directory;
+/** Returns the real files among some contents, by their paths in the container. */
+function copiesIn(contents: Contents): [path: string, file: string][] {
+  return [...contents].flatMap(([path, content]) => ('copyOf' in content ? [[path, content.copyOf]] : []));
+}
+
+function stateOf(contents: Contents): unknown {
+  return [...contents].map(([path, content]) => [path, 'copyOf' in content ? versionOf(content.copyOf) : content]);
+}
+
+/** @throws InputError */
+function checkSize(script: string, contents: Contents): void {
+  const files = copiesIn(contents).map(([, file]) => ({ file, size: statSync(file).size }));
+  if (files.reduce((sum, { size }) => sum + size, 0) <= layerBytesMax) return;
+  const [largest] = files.sort((a, b) => b.size - a.size);
+  const what = `its folder or its packages have more than 4 GiB; the largest file is ${largest?.file}`;
+  throw new InputError([{ file: script, what, fix: 'list large files in .dockerignore' }]);
+}
+
+function withParts({ digest, hashes }: MadeLayer): HashedLayer {
+  const partOf = (path: string) => /^.*\/(node_modules|\.packages)\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? path;
+  const groups = Map.groupBy(Object.entries(hashes), ([path]) => relative(imageFolder, partOf(path)));
+  return { digest, parts: Object.fromEntries([...groups].map(([part, all]) => [part, hashOfContent(all.join())])) };
+}
+
+function packageLayer(script: string, { packages }: Layout): HashedLayer {
+  return makeOnce(stateOf(packages), () => {
+    checkSize(script, packages);
+    return withParts(makeLayer(packages));
+  });
+}
+
+function isSecret(file: string): boolean {
+  const [start = new Uint8Array()] = chunksOfFile(file, 4096);
+  return secretKinds.some((kind) => kind.recognizes(Buffer.from(start).toString('latin1'), file));
+}
+
+/** Returns the user's layer, and the traces, backups and kubeconfigs that it lacks. */
+function ownLayer(script: string, layout: Layout, compiler: Compiler | undefined) {
+  const { entry, own, included } = layout;
+  const typed = copiesIn(own).filter(([path]) => compiler !== undefined && typeScriptPattern.test(path));
+  const settings = [...new Set(typed.map(([, file]) => JSON.stringify(compiler?.settingsOf(file))))];
+  return makeOnce([entry, stateOf(own), included, settings], () => {
+    checkSize(script, own);
+    const secrets = copiesIn(own).flatMap(([path, file]) => (!included.includes(path) && isSecret(file) ? path : []));
+    const contents: Contents = new Map([...own].filter(([path]) => !secrets.includes(path)));
+    const text = entrypointOf(entry, compiler !== undefined);
+    contents.set(`/usr/local/bin/${languageDefaults.node.entrypoint[0]}`, { text, isExecutable: true });
+    for (const [path, file] of typed)
+      contents.set(`${compiledFolder}${path}`, { text: JSON.stringify(compiler?.compile(file)) });
+    if (compiler !== undefined) {
+      const hooks = readFileSync(scriptFile('node/image/typescript-hooks'), 'utf8');
+      contents.set(`/node_modules/${typeScriptModule}.js`, { text: hooks });
     }
-    directory[names.at(-1) as string] = entry;
-  }
-
-  finish(index: ImageIndex): Buffer {
-    const text = Buffer.from(JSON.stringify(index));
-    const length = Buffer.alloc(indexLengthBytes);
-    length.writeUInt32LE(text.length);
-    return Buffer.concat([length, text, ...this.#contents]);
-  }
+    return { ...withParts(makeLayer(contents)), secrets };
+  });
 }
 
-/** A file that the program is not known to load may have a mistake. It fails when it is loaded. */
-function compileLeniently(compiler: Compiler, file: string, layout: Layout) {
-  try {
-    return compiler.compile(file);
-  } catch (error) {
-    if (!(error instanceof InputError) || layout.imported.has(file)) throw error;
-    return {
-      code: `throw new SyntaxError(${JSON.stringify(`${basename(file)} cannot be compiled`)});`,
-      map: '{"mappings":""}',
-    };
-  }
+/** Returns the real path of the `node` that a program runs on. A trace can name it, so it cannot be any program. */
+function findNode(script: string, execPath: string | undefined): string {
+  if (execPath === undefined) return process.execPath;
+  const folder = packageFolderOf(script) ?? dirname(script);
+  const file = resolve(folder, execPath);
+  if (isFile(file) && /^node(js)?$/.test(basename(file))) return realpathSync(file);
+  const what = `"execPath" names ${execPath}, which ${isFile(file) ? 'is not called node' : 'is no file'}`;
+  throw new InputError([{ file: script, what, fix: `name the program node, with a path that is absolute or starts at ${folder}` }]);
 }
 
-/** Returns the package that has a file of the image, or else the file. */
-function partOf(path: string): string {
-  return relative(imageFolder, /^.*\/node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? path);
-}
-
-function writeImage(layout: Layout, resolver: ImportResolver): { image: Buffer; files: BuiltImage['files'] } {
-  const writer = new ImageWriter();
-  const compiler = new Compiler(resolver, layout.imported);
-  const compiled: Record<string, ImageIndex['compiled'][string]> = {};
-  const leftOut = [...layout.leftOut];
-  const hashes = new Map<string, string[]>();
-  let { entry } = layout;
-  for (const [path, target] of layout.links) writer.put(path, target);
-  // A compiled file takes the place of an earlier build of it.
-  const files = [...layout.files].sort(
-    ([a], [b]) => Number(typeScriptPattern.test(a)) - Number(typeScriptPattern.test(b)),
-  );
-  for (const [path, file] of files) {
-    // A native add-on is never loaded.
-    const content = path.endsWith('.node') ? Buffer.alloc(0) : readFileSync(file);
-    hashes.getOrInsert(partOf(path), []).push(path, hashOfContent(content));
-    const isSecret = secretKinds.some((kind) => kind.recognizes(content.toString('latin1', 0, 4096), file));
-    if (isSecret && !layout.included.includes(path)) leftOut.push(path);
-    else if (!typeScriptPattern.test(path)) writer.put(path, writer.add(content, (statSync(file).mode & 0o100) !== 0));
-    else {
-      const result = compileLeniently(compiler, file, layout);
-      const output = path.replace(/\.\w+$/, compiler.endingOf(file));
-      writer.put(output, writer.add(Buffer.from(result.code)));
-      writer.put(path, basename(output));
-      compiled[output] = [path, writer.add(Buffer.from(result.map))];
-      if (path === entry) entry = output;
-    }
-  }
-  const image = writer.finish({ entry, directory: layout.directory, root: writer.root, compiled, leftOut });
-  return { image, files: Object.fromEntries([...hashes].map(([part, all]) => [part, hashOfContent(all.join())])) };
-}
-
-/** Returns a text that changes whenever the image would. @throws InputError if that would be too large */
-function stampOf(script: string, layout: Layout, resolver: ImportResolver): string {
-  const stats = [...layout.files].map(([path, file]) => ({ path, file, ...statSync(file) }));
-  if (stats.reduce((sum, { size }) => sum + size, 0) > imageBytesMax) {
-    const [largest] = stats.sort((a, b) => b.size - a.size);
-    const what = `its folder and its packages have more than 1 GiB; the largest file is ${largest?.file}`;
-    throw new InputError([{ file: script, what, fix: 'give the program a folder with a package.json of its own' }]);
-  }
-  const files = stats.map(({ path, file, size, ctimeMs }) => [path, file, size, ctimeMs]);
-  const settings = typeScriptPattern.test(script) && resolver.tsconfigOf(script)?.config;
-  return hashOfContent(JSON.stringify([builderVersion, files, [...layout.links], layout.leftOut, settings]));
+/** @throws InputError */
+function checkVersion(script: string, version: string, isTyped: boolean): void {
+  // TypeScript needs `module.registerHooks`.
+  const oldest = isTyped ? (version.startsWith('v23.') ? 'v23.7' : 'v22.15') : 'v18';
+  if (version.localeCompare(oldest, 'en', { numeric: true }) >= 0) return;
+  const what = `needs Node.js ${oldest} or later, and "execPath" names ${version}`;
+  const fix = isTyped ? 'build the program, and name the compiled script in the story' : 'name a later one';
+  throw new InputError([{ file: script, what, fix }]);
 }
 
 /** Returns whether a name in the `files` of an image is that of a package or of a file with code. */
 export function isCode(part: string): boolean {
-  return codePattern.test(part) || part.includes('node_modules/');
+  return codePattern.test(part) || /(node_modules|\.packages)\//.test(part);
 }
 
-/**
- * Returns the image for a script, whose path is real, with the private files of `include`. The cache has it afterwards.
- *
- * @throws InputError
- */
-export function buildImage(script: string, include: readonly string[]): BuiltImage {
+/** Returns the image for a script, whose path is real. The cache has it afterwards. @throws InputError */
+export function buildImage(script: string, settings: NodeSettings): BuiltImage {
+  try {
+    return assemble(script, settings);
+  } catch (error) {
+    const { code, path } = error as NodeJS.ErrnoException;
+    if (path === undefined) throw error;
+    throw new InputError([{ file: path, what: `cannot be read (${code})`, fix: 'make it readable, or remove it' }]);
+  }
+}
+
+function assemble(script: string, { include = [], execPath }: NodeSettings): BuiltImage {
   const resolver = new ImportResolver();
   const layout = layOut(script, include, resolver);
-  const stamp = stampOf(script, layout, resolver);
-  const record = `${hashOfContent([script, ...include].join('\0'))}.json`;
-  const last = nodeCache.read<BuiltImage & { stamp: string }>(record);
-  if (last?.stamp === stamp && nodeCache.find(last.hash) !== undefined) return last;
-  const { image, files } = writeImage(layout, resolver);
+  const isTyped = layout.imported.values().some((file) => typeScriptPattern.test(file));
+  const { digest: node, version } = nodeLayer(findNode(script, execPath));
+  checkVersion(script, version, isTyped);
+  const system = [systemLayer(), node];
+  const packages = packageLayer(script, layout);
+  const own = ownLayer(script, layout, isTyped ? new Compiler(resolver, layout.imported) : undefined);
+  const secrets = own.secrets.map((path) => [path, { include: relative(layout.directory, path) }]);
+  const stored: Omit<StoredProgram, 'digest'> = {
+    layers: [...system, packages.digest, own.digest],
+    config: { WorkingDir: layout.directory },
+    leftOut: Object.fromEntries([...layout.leftOut, ...secrets]),
+  };
+  const image = digestOfBytes(JSON.stringify(stored));
+  storeImage({ digest: image, ...stored });
+  const files = { ...own.parts, ...packages.parts };
   const name = `${layout.packageName ?? '.'}/${relative(layout.directory, layout.entry)}`;
   const code = Object.entries(files).filter(([part]) => isCode(part));
-  const built = {
-    hash: nodeCache.store(image).hash,
-    codeHash: hashOfContent(JSON.stringify([name, code, ...include])),
-    files,
-    name,
-  };
-  nodeCache.write(record, JSON.stringify({ ...built, stamp }));
-  return built;
+  const codeHash = hashOfContent(JSON.stringify([name, code, include, execPath && version]));
+  return { image, system: hashOfContent(system.join()), files, version, codeHash, name };
 }

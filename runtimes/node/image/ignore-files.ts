@@ -85,11 +85,11 @@ class DockerFile implements IgnoreFile {
 interface Rules {
   readonly git: readonly GitFile[];
   readonly docker: readonly DockerFile[];
-  /** The files that git tracks although a pattern matches them. It does not ignore those. */
-  readonly tracked: readonly string[];
+  /** The files that git tracks although they are hidden or a pattern matches them, and their folders. */
+  readonly tracked: ReadonlySet<string>;
 }
 
-const noRules: Rules = { git: [], docker: [], tracked: [] };
+const noRules: Rules = { git: [], docker: [], tracked: new Set() };
 
 /** Returns the files among some paths, as texts. @throws InputError, since an unknown pattern may keep a secret */
 function textsOf(...paths: readonly string[]): string[] {
@@ -112,11 +112,14 @@ function rulesOfRepository(folder: string): Rules {
   const usual = join(process.env.XDG_CONFIG_HOME || join(homedir(), '.config'), 'git/ignore');
   const ofUser = ask('config', '--path', 'core.excludesFile') ?? usual;
   const ofClone = ask('rev-parse', '--git-path', 'info/exclude') ?? '.git/info/exclude';
-  const tracked = ask('ls-files', '-z', '--cached', '--ignored', '--exclude-standard')?.split('\0') ?? [];
+  const names = ask('ls-files', '-z', '--cached', '--ignored', '--exclude-standard', '--exclude=.*')?.split('\0');
+  const tracked = new Set<string>();
+  for (const name of names?.filter(Boolean) ?? [])
+    for (let at = name; at !== '.'; at = dirname(at)) tracked.add(join(folder, at));
   return {
     git: textsOf(resolve(folder, ofUser), resolve(folder, ofClone)).map((text) => new GitFile(folder, text)),
     docker: [],
-    tracked: tracked.filter(Boolean).map((name) => join(folder, name)),
+    tracked,
   };
 }
 
@@ -138,13 +141,10 @@ export class IgnoreFiles {
 
   /** Returns whether git or Docker ignores a path, other than as a part of such a folder. @throws InputError */
   ignores(path: string, isDirectory = false): boolean {
-    const { git, docker, tracked } = this.#rulesIn(dirname(path));
+    const { git, tracked } = this.#rulesIn(dirname(path));
     const slash = isDirectory ? '/' : '';
-    const isByDocker = (file: DockerFile) =>
-      !(isDirectory && file.hasExceptions) &&
-      (this.#decideInOutput(file, path, isDirectory) ?? file.ignores(`${wayFrom(file.folder, path)}${slash}`));
-    if (docker.some(isByDocker)) return true;
-    if (tracked.some((file) => file === path || wayFrom(path, file) !== undefined)) return false;
+    if (this.isIgnoredByDocker(path, isDirectory)) return true;
+    if (tracked.has(path)) return false;
     const inOutput = new Map(git.map((file) => [file, this.#decideInOutput(file, path, isDirectory)]));
     if ([...inOutput.values()].includes(true)) return true;
     const deciding = git.filter((file) => inOutput.get(file) === undefined).reverse();
@@ -157,6 +157,20 @@ export class IgnoreFiles {
       if (verdicts.find((verdict) => verdict !== undefined)) return true;
     }
     return false;
+  }
+
+  /** The same for Docker alone. */
+  isIgnoredByDocker(path: string, isDirectory: boolean): boolean {
+    return this.#rulesIn(dirname(path)).docker.some(
+      (file) =>
+        !(isDirectory && file.hasExceptions) &&
+        (this.#decideInOutput(file, path, isDirectory) ?? file.ignores(wayFrom(file.folder, path) as string)),
+    );
+  }
+
+  /** Returns whether git tracks a hidden file, or something in a hidden folder. @throws InputError */
+  isTracked(path: string): boolean {
+    return this.#rulesIn(dirname(path)).tracked.has(path);
   }
 
   /**
@@ -190,7 +204,7 @@ export class IgnoreFiles {
       return {
         git: [...outer.git, ...own.git, ...git],
         docker: [...outer.docker, ...docker.map((text) => new DockerFile(folder, text))],
-        tracked: [...outer.tracked, ...own.tracked],
+        tracked: isRepository ? outer.tracked.union(own.tracked) : outer.tracked,
       };
     });
   }

@@ -1,21 +1,25 @@
 /** Which files an image has, and where: the program's folder, what it imports from outside of that, and its packages. */
 
-import {
-  accessSync,
-  constants,
-  type Dirent,
-  existsSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  realpathSync,
-} from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { accessSync, constants, existsSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { parseEnv } from 'node:util';
 import { isInside } from '../../../engine/disk/folders.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { wayFrom } from './ignore-files.ts';
-import { imageFolder } from './image-format.ts';
 import { codePattern, type ImportResolver, isFile, packageOf, specifiersIn } from './imports.ts';
+import { addTree, type Contents, plainFolder } from './layers.ts';
+import type { LeftOutFile } from './left-out.ts';
+import {
+  commandsOf,
+  dependenciesOf,
+  entriesOf,
+  findPackage,
+  manifestOf,
+  packageFolderOf,
+  startToolsOf,
+  toolsOf,
+} from './packages.ts';
+import { imageFolder } from './places.ts';
 import { isDataFolder, PrivateFiles } from './private-files.ts';
 
 /** All paths of the image are those in a container. */
@@ -24,77 +28,23 @@ export interface Layout {
   readonly directory: string;
   /** The name in the program's `package.json`. */
   readonly packageName: string | undefined;
-  /** The real file at each path, and the target of each link. */
-  readonly files: ReadonlyMap<string, string>;
-  readonly links: ReadonlyMap<string, string>;
-  /** The real files that the entry imports, directly or not, without those of packages. */
+  /** The user's files, with those of the workspace's packages, and the installed packages. */
+  readonly own: Contents;
+  readonly packages: Contents;
+  /** The user's real files that the entry imports, directly or not, and those that the workspace's packages import. */
   readonly imported: ReadonlySet<string>;
-  readonly leftOut: readonly string[];
+  readonly leftOut: ReadonlyMap<string, LeftOutFile>;
   /** The files and folders that the story includes. */
   readonly included: readonly string[];
 }
 
-interface Manifest {
-  readonly name?: string;
-  readonly type?: string;
-  readonly main?: string;
-  readonly exports?: unknown;
-  readonly imports?: unknown;
-  readonly scripts?: Readonly<Record<string, string>>;
-  readonly dependencies?: object;
-  readonly optionalDependencies?: object;
-  readonly peerDependencies?: object;
-  readonly peerDependenciesMeta?: Readonly<Record<string, { readonly optional?: boolean }>>;
-}
-
-const filesMax = 100_000;
-/** What no program reads of a package. */
-const unreadPattern = /\.([cm]?ts|map|md)$/;
-
-/** Returns the nearest folder above a file that has a `package.json`. */
-export function packageFolderOf(file: string): string | undefined {
-  const folder = dirname(file);
-  if (isFile(join(folder, 'package.json'))) return folder;
-  return folder === file ? undefined : packageFolderOf(folder);
-}
-
-/** @throws InputError */
-export function manifestOf(folder: string | undefined): Manifest {
-  const file = join(folder ?? '', 'package.json');
-  if (folder === undefined || !isFile(file)) return {};
-  try {
-    return { ...JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')) };
-  } catch (error) {
-    throw new InputError([{ file, what: `is not JSON: ${(error as Error).message}`, fix: 'correct it' }]);
-  }
-}
-
-/** Returns the packages that a package may need when it runs. */
-function dependenciesOf(folder: string): string[] {
-  const { dependencies, optionalDependencies, peerDependencies, peerDependenciesMeta } = manifestOf(folder);
-  const peers = Object.keys(peerDependencies ?? {}).filter((name) => !peerDependenciesMeta?.[name]?.optional);
-  const all = [...Object.keys({ ...dependencies, ...optionalDependencies }), ...peers];
-  return all.filter((name) => !name.startsWith('@types/') && name !== 'troupe');
-}
-
-/** Returns the real folder of a package, which is sought as Node seeks it. */
-function findPackage(name: string, from: string): string | undefined {
-  const folder = join(from, 'node_modules', name);
-  if (existsSync(folder)) return realpathSync(folder);
-  return dirname(from) === from ? undefined : findPackage(name, dirname(from));
-}
-
-/** Returns the paths at which others enter a package. They may have a `*`. */
-function entriesOf(folder: string): string[] {
-  const pathsIn = (value: unknown): string[] =>
-    typeof value === 'string' ? [resolve(folder, value)] : Object.values(value ?? {}).flatMap(pathsIn);
-  const { main = 'index.js', exports, imports } = manifestOf(folder);
-  return pathsIn([main, exports, imports]);
-}
+const filesMax = 500_000;
+/** In `include`, it brings the development dependencies. */
+const allPackages = 'node_modules';
 
 function isReadable(path: string): boolean {
   try {
-    accessSync(path, constants.R_OK);
+    accessSync(path, constants.R_OK | (statSync(path).isDirectory() ? constants.X_OK : 0));
     return true;
   } catch {
     return false;
@@ -117,67 +67,97 @@ function followImports(entries: readonly string[], resolver: ImportResolver): Ma
 }
 
 class LayoutMaker {
-  readonly files = new Map<string, string>();
-  readonly links = new Map<string, string>();
-  readonly leftOut = new Set<string>();
-  readonly privateFiles = new PrivateFiles();
+  readonly own: Contents = new Map();
+  readonly packages: Contents = new Map();
+  readonly leftOut = new Map<string, LeftOutFile>();
+  readonly imported = new Set<string>();
   /** The paths that the story includes, and that have not been found yet. */
   readonly missing: Set<string>;
+  readonly #private = new PrivateFiles();
   /** The place of each package by its real folder, and the real folder at each place where Node seeks one. */
   readonly #places = new Map<string, string>();
-  readonly #packages = new Map<string, string>();
+  readonly #found = new Map<string, string>();
   readonly #entry: string;
+  readonly #directory: string;
   readonly #included: readonly string[];
   readonly #resolver: ImportResolver;
 
-  constructor(entry: string, included: readonly string[], resolver: ImportResolver) {
+  constructor(entry: string, directory: string, included: readonly string[], resolver: ImportResolver) {
     this.#entry = entry;
+    this.#directory = directory;
     this.#included = included;
     this.#resolver = resolver;
     this.missing = new Set(included);
   }
 
+  /** Adds a package of the user's, with the paths at which it is entered and the files that these import. */
+  addOwnPackage(folder: string, place: string, entries: readonly string[], imported: readonly string[]): void {
+    for (const file of imported) this.imported.add(file);
+    this.#private.addPackage(folder, entries, imported);
+    this.#addFolder(folder, place, [folder]);
+  }
+
   /** Adds a file that the program imports, wherever it lies. */
   addImported(path: string, at: string): void {
-    const isWanted = this.#isIncluded(at) || !this.privateFiles.isIgnored(path);
     this.missing.delete(at);
-    if (!isWanted) this.leftOut.add(at);
+    if (!this.#isIncluded(at) && this.#private.isIgnored(path)) this.#leaveOut(path, at);
     else {
-      this.files.set(at, path);
+      this.own.set(at, { copyOf: path });
       this.leftOut.delete(at);
     }
   }
 
-  /** Adds a folder without its packages. `isOnlyWay` is set for a private one that has something to include. */
-  addFolder(folder: string, place: string, isOnlyWay = false): void {
-    const isOwn = this.#isOwn(folder);
-    const byName = (a: Dirent, b: Dirent) => (a.name < b.name ? -1 : 1);
-    for (const one of readdirSync(folder, { withFileTypes: true }).sort(byName)) {
+  /**
+   * Adds a folder without its packages. `tops` are the real folders that are copied with it, and `isOnlyWay` is set for a
+   * private one that has something to include.
+   */
+  #addFolder(folder: string, place: string, tops: readonly string[], isOnlyWay = false): void {
+    this.own.set(place, plainFolder);
+    for (const one of readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1))) {
+      if (one.name === allPackages) continue;
       const path = join(folder, one.name);
       const at = `${place}/${one.name}`;
       const isNamed = this.#included.includes(at);
-      const isWay = one.isDirectory() && this.#included.some((named) => wayFrom(at, named) !== undefined);
-      if (one.name === 'node_modules' || (!isOwn && !isNamed && one.isFile() && unreadPattern.test(one.name))) continue;
-      const isPrivate = isOwn && !isNamed && (isOnlyWay || this.#isPrivate(path, at, one.isDirectory()));
-      if ((isPrivate && !isWay) || (isOwn && !one.isSymbolicLink() && !isReadable(path))) {
-        this.leftOut.add(at);
-        continue;
+      const isWay = this.#included.some((named) => wayFrom(at, named) !== undefined);
+      const real = one.isSymbolicLink() && existsSync(path) ? realpathSync(path) : path;
+      const leadsOut = !tops.some((top) => isInside(top, real));
+      const isPrivate = !isNamed && (isOnlyWay || leadsOut || this.#isPrivate(path, at, one.isDirectory()));
+      if (isPrivate && !isWay) this.#leaveOut(path, at);
+      else if (one.isSymbolicLink() && !leadsOut) {
+        const target = readlinkSync(path);
+        this.#add(at, { target: isAbsolute(target) ? relative(folder, real) || '.' : target });
+      } else if (!isReadable(real)) this.#leaveOut(path, at);
+      else if (isFile(real)) this.#add(at, { copyOf: real });
+      else if (statSync(real).isDirectory()) {
+        this.missing.delete(at);
+        this.#addFolder(real, at, leadsOut ? [...tops, real] : tops, isPrivate);
       }
-      this.missing.delete(at);
-      if (one.isDirectory()) this.addFolder(path, at, isPrivate);
-      else if (one.isSymbolicLink()) this.links.set(at, readlinkSync(path));
-      else if (one.isFile()) this.files.set(at, path);
     }
-    if (this.files.size <= filesMax) return;
-    const what = `its folder and its packages have more than ${filesMax.toLocaleString('en')} files`;
-    throw new InputError([
-      { file: this.#entry, what, fix: 'give the program a folder with a package.json of its own' },
-    ]);
+    this.#checkCount();
   }
 
-  /** A package of a workspace is the user's own too. */
-  #isOwn(folder: string): boolean {
-    return !folder.split(sep).includes('node_modules') || isInside(folder, this.#entry);
+  #add(at: string, content: { copyOf: string } | { target: string }): void {
+    this.missing.delete(at);
+    this.own.set(at, content);
+  }
+
+  /** What Docker leaves out too is missing in production as well. */
+  #leaveOut(path: string, at: string): void {
+    if (this.#private.isLeftOutByDocker(path) && !this.#included.includes(at)) return;
+    const hasVariables = /^\.env($|\.)|\.env$/.test(basename(path)) && isFile(path);
+    if (!isReadable(path)) this.leftOut.set(at, {});
+    else
+      this.leftOut.set(at, {
+        include: relative(this.#directory, at),
+        ...(hasVariables && { variables: Object.keys(parseEnv(readFileSync(path, 'utf8'))) }),
+      });
+  }
+
+  #checkCount(): void {
+    if (this.own.size + this.packages.size <= filesMax) return;
+    const what = `its folder and its packages have more than ${filesMax.toLocaleString('en')} files`;
+    const fix = 'give the program a folder with a package.json of its own';
+    throw new InputError([{ file: this.#entry, what, fix }]);
   }
 
   #isIncluded(at: string): boolean {
@@ -185,18 +165,23 @@ class LayoutMaker {
   }
 
   #isPrivate(path: string, at: string, isDirectory: boolean): boolean {
-    if (this.privateFiles.isHidden(path) || (isDirectory && isDataFolder(path))) return true;
-    return !this.#isIncluded(at) && this.privateFiles.isIgnored(path, isDirectory);
+    if (this.#private.isHidden(path) || (isDirectory && isDataFolder(path))) return true;
+    return !this.#isIncluded(at) && this.#private.isIgnored(path, isDirectory);
   }
 
-  #addPackage(folder: string, place: string): void {
-    if (this.#isOwn(folder)) {
-      const entries = entriesOf(folder).map(
-        (path) => this.#resolver.resolve(`./${relative(folder, path)}`, join(folder, 'package.json')) ?? path,
-      );
-      this.privateFiles.addPackage(folder, entries, followImports(entries.filter(isFile), this.#resolver).keys());
+  /** Returns its place. A package of a workspace is the user's own, and Node.js treats it so only outside of `node_modules`. */
+  #addPackage(folder: string, at: string): string {
+    if (folder.split(sep).includes(allPackages) && !isInside(folder, this.#entry)) {
+      addTree(this.packages, folder, at, allPackages);
+      this.#checkCount();
+      return at;
     }
-    this.addFolder(folder, place);
+    const place = at.replaceAll(`/${allPackages}/`, '/.packages/');
+    const entries = entriesOf(folder).map(
+      (path) => this.#resolver.resolve(`./${relative(folder, path)}`, join(folder, 'package.json')) ?? path,
+    );
+    this.addOwnPackage(folder, place, entries, [...followImports(entries.filter(isFile), this.#resolver).keys()]);
+    return place;
   }
 
   /**
@@ -209,20 +194,32 @@ class LayoutMaker {
         const real = findPackage(name, folder);
         const seen = this.#seenFrom(place, name);
         if (real === undefined || seen === real) continue;
-        const at = `${seen === undefined ? imageFolder : place}/node_modules/${name}`;
-        this.#packages.set(at, real);
-        const known = this.#places.get(real);
-        if (known !== undefined) this.links.set(at, known);
-        else {
-          this.#places.set(real, at);
-          this.#addPackage(real, at);
-          users.push({ folder: real, place: at, names: dependenciesOf(real) });
-        }
+        const parent = `${seen === undefined ? imageFolder : place}/${allPackages}`;
+        const at = `${parent}/${name}`;
+        this.#found.set(at, real);
+        const target = this.#places.getOrInsertComputed(real, () => {
+          const added = this.#addPackage(real, at);
+          users.push({ folder: real, place: added, names: dependenciesOf(real) });
+          return added;
+        });
+        if (target !== at) this.packages.set(at, { target });
+        for (const [command, file] of Object.entries(commandsOf(real)))
+          this.packages.getOrInsert(`${parent}/.bin/${command}`, { target: join('..', name, file) });
+      }
+  }
+
+  /** Notes the tools that the image has not got, with their commands. */
+  leaveOutTools(tools: ReadonlyMap<string, readonly string[]>): void {
+    const has = (path: string) => this.packages.has(path) || this.#found.keys().some((at) => wayFrom(path, at));
+    for (const [name, commands] of tools)
+      for (const part of [name.replace(/\/.*/, ''), name, ...commands.map((command) => `.bin/${command}`)]) {
+        const path = `${imageFolder}/${allPackages}/${part}`;
+        if (!has(path)) this.leftOut.set(path, { include: allPackages });
       }
   }
 
   #seenFrom(place: string, name: string): string | undefined {
-    const found = this.#packages.get(`${place}/node_modules/${name}`);
+    const found = this.#found.get(`${place}/${allPackages}/${name}`);
     return found ?? (place === imageFolder ? undefined : this.#seenFrom(dirname(place), name));
   }
 }
@@ -234,36 +231,30 @@ export function layOut(entry: string, include: readonly string[], resolver: Impo
   let root = folder;
   for (const file of imported.keys()) while (!isInside(root, file)) root = dirname(root);
   const placeOf = (path: string) => join(imageFolder, relative(root, path));
-  const included = include.map((path) => resolve(placeOf(folder), path));
+  const directory = placeOf(folder);
+  const included = include.map((path) => resolve(directory, path));
 
-  const maker = new LayoutMaker(entry, included, resolver);
-  maker.privateFiles.addPackage(folder, [entry], imported.keys());
-  maker.addFolder(folder, placeOf(folder));
+  const maker = new LayoutMaker(entry, directory, included, resolver);
+  maker.addOwnPackage(folder, directory, [entry], [...imported.keys()]);
   for (const file of imported.keys()) {
     const manifest = join(packageFolderOf(file) ?? folder, 'package.json');
-    if (isInside(root, manifest) && isFile(manifest)) maker.files.set(placeOf(manifest), manifest);
+    if (isInside(root, manifest) && isFile(manifest)) maker.own.set(placeOf(manifest), { copyOf: manifest });
     maker.addImported(file, placeOf(file));
   }
+  const tools = toolsOf(folder);
+  const wanted = maker.missing.delete(join(directory, allPackages)) ? [...tools.keys()] : startToolsOf(folder, tools);
   const importers = [...imported].map(([file, names]) => ({
     folder: dirname(file),
     place: placeOf(dirname(file)),
     names,
   }));
-  maker.addPackages([{ folder, place: placeOf(folder), names: dependenciesOf(folder) }, ...importers]);
-  const { files, links, leftOut, missing } = maker;
+  maker.addPackages([{ folder, place: directory, names: [...dependenciesOf(folder), ...wanted] }, ...importers]);
+  maker.leaveOutTools(tools);
+  const { own, packages, leftOut, missing } = maker;
   for (const at of missing) {
     const what = `"include" names ${include[included.indexOf(at)]}, which ${leftOut.has(at) ? 'cannot be read' : 'is not there'}`;
     throw new InputError([{ file: entry, what, fix: `name a file or a folder in ${folder}, or build it first` }]);
   }
   const packageName = manifestOf(folder).name;
-  return {
-    entry: placeOf(entry),
-    directory: placeOf(folder),
-    packageName,
-    files,
-    links,
-    imported: new Set(imported.keys()),
-    leftOut: [...leftOut],
-    included,
-  };
+  return { entry: placeOf(entry), directory, packageName, own, packages, imported: maker.imported, leftOut, included };
 }

@@ -1,12 +1,14 @@
 /** Which of a user's own files stay out of an image: hidden and ignored ones, and those in which Troupe keeps secrets. */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, lstatSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { IgnoreFiles, wayFrom } from './ignore-files.ts';
 import { codePattern, isFile } from './imports.ts';
 
 /** What tools call the folders that they write. */
 const outputPattern = /^[._]{0,2}(dist|build|out|output|lib|gen|generated|next|nuxt|svelte-kit)(__)?$/;
+/** Those that are a build even if no import leads there. */
+const outputNames = ['.next', '.nuxt', '.output', '.svelte-kit', '.astro', 'build', 'dist'];
 /** How they mark a file: in its name, in its first lines, or with a source map. */
 const generatedNamePattern = /[._-](gen|generated|pb)\.\w+$/;
 const generatedMarkPattern = /@generated|do not edit|(auto-?|automatically |code |file (is|was) )generated/i;
@@ -36,6 +38,7 @@ export class PrivateFiles {
   addPackage(folder: string, entries: readonly string[], imported: Iterable<string>): void {
     this.#ignored.addPackage(folder);
     this.#need(join(folder, 'package.json'));
+    for (const output of outputNames.map((name) => join(folder, name))) if (existsSync(output)) this.#addOutput(output);
     for (const entry of entries) {
       const [first = '', ...rest] = wayFrom(folder, entry)?.split('/') ?? [];
       if (rest.length > 0) this.#addOutput(join(folder, first));
@@ -63,9 +66,15 @@ export class PrivateFiles {
     return !this.#needed.has(path) && this.#ignored.ignores(path, isDirectory);
   }
 
-  /** Returns whether a path has the name of a hidden file or of a trace. */
+  /** Returns whether the user's real image lacks a path too. @throws InputError */
+  isLeftOutByDocker(path: string): boolean {
+    return this.#ignored.isIgnoredByDocker(path, lstatSync(path).isDirectory());
+  }
+
+  /** Returns whether a path has the name of a trace, or that of a hidden file which git does not track. */
   isHidden(path: string): boolean {
-    return /^\.|\.troupe$/.test(basename(path)) && !this.#needed.has(path);
+    if (this.#needed.has(path)) return false;
+    return path.endsWith('.troupe') || (basename(path).startsWith('.') && !this.#ignored.isTracked(path));
   }
 
   #need(path: string): void {

@@ -24,6 +24,7 @@ import {
   writeToApi,
 } from './api-relay.ts';
 import type { Frame } from './frames.ts';
+import { beginsTls, makeTlsRelay, sealAnswer, type TlsRelay, writeThroughTls } from './stand-in-tls.ts';
 
 interface DnsRelay extends RelayBase {
   readonly kind: 'dns';
@@ -34,7 +35,7 @@ interface DnsRelay extends RelayBase {
 
 export interface RelayingState extends UnchangedState {
   /** By the IDs of their links. */
-  readonly relays: Map<string, ApiRelay | DnsRelay>;
+  readonly relays: Map<string, ApiRelay | DnsRelay | TlsRelay>;
   relayCount: number;
 }
 
@@ -43,13 +44,16 @@ type RelayingProcess = KernelProcess<RelayingState>;
 /** The port of an API server on its node. */
 const apiPort = 6443;
 
-export class RelayingHost extends ContainerHost {
+export abstract class RelayingHost extends ContainerHost {
   readonly #process: RelayingProcess;
 
   constructor(process: RelayingProcess) {
     super(process);
     this.#process = process;
   }
+
+  /** Whether the process that makes the present call takes the stand-in for the certificate of a simulated server. */
+  protected abstract takesStandIn(): boolean;
 
   override connect(protocol: SocketLink['protocol'], peer: SocketAddress, localPort: number | undefined): SocketLink {
     const process = this.#process;
@@ -90,11 +94,14 @@ export class RelayingHost extends ContainerHost {
     // Another server may have the port of an API server.
     if (relays.get(link.id)?.kind === 'api' && process.serverOf(link)?.startsWith(`${apiserverOf(process)}.`) === false)
       relays.delete(link.id);
+    if (!relays.has(link.id) && beginsTls(process, link, text) && this.takesStandIn())
+      relays.set(link.id, makeTlsRelay(process, link));
     const relay = relays.get(link.id);
     const isHeard = relay?.ending === undefined && !process.state.network.connections.get(link.id)?.hasPeerEnded;
     if (relay === undefined) super.write(link, text, bytes);
     else if (isHeard && this.maySend(bytes)) {
       if (relay.kind === 'api') writeToApi(process, relay, encodeBytes(text));
+      else if (relay.kind === 'tls') writeThroughTls(process, relay, encodeBytes(text));
       else this.#takeQueries(relay, encodeBytes(text));
       if (relay.output.length > 0 || relay.ending !== undefined) askForStep(process);
     }
@@ -149,6 +156,12 @@ export function relayDnsAnswer({ relays }: RelayingState, query: DnsQuery, respo
   else relay.output.push(prefixed(2, formatDnsResponse(query, response)));
 }
 
+/** Returns what a program gets for the data that has arrived on a link. */
+export function relayedText({ relays }: RelayingState, { id }: SocketLink, text: string): string {
+  const relay = relays.get(id);
+  return relay?.kind === 'tls' ? sealAnswer(relay, text) : text;
+}
+
 /** Begins a step: hands the sockets what their servers have answered. */
 export function deliverRelayed(process: RelayingProcess, frames: readonly Frame[]): void {
   for (const relay of process.state.relays.values()) {
@@ -157,7 +170,7 @@ export function deliverRelayed(process: RelayingProcess, frames: readonly Frame[
     if (relay.kind === 'api') {
       for (const frame of frames)
         if (frame.id === relay.id && frame.kind !== 'signal') takeApiFrame(process, relay, frame);
-    } else if (!relay.isOpen) {
+    } else if (relay.kind === 'dns' && !relay.isOpen) {
       relay.isOpen = true;
       handleOpened(networkOf(process), link);
     }

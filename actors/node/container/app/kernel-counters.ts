@@ -1,5 +1,6 @@
 /** The counters behind `cpu.stat`, `/proc/meminfo` and the like. The runtime is asked for them only when one is read. */
 
+import { hasRealImage } from '../../../../protocol/container-program.ts';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type { CgroupsList, CgroupsListed, NodeMeasure, NodeMeasured } from '../../../../protocol/messages/container.ts';
@@ -79,7 +80,7 @@ export function countersFor(self: AppContainerSelf, path: string): KernelCounter
   if (!isFresh(self)) {
     const text = `${path} in the container ${self.state.input.config.name} shows the counters of its previous read, or none at first`;
     // Servers read them for their metrics, and have got the first ones before their start.
-    const isMinor = self.state.input.workload.linux !== undefined;
+    const isMinor = hasRealImage(self.state.input.workload);
     reportOmission(self, { name: 'commands', subject: path, text, ...(isMinor && { isMinor }) });
   }
   fetchCounters(self);

@@ -1,7 +1,7 @@
 /** The life cycle of a process: its plan, its resource usage and its end. */
 
 import { reportOmission } from '../../../../protocol/assumptions.ts';
-import { unchangedProgramOf } from '../../../../protocol/container-program.ts';
+import { hasRealImage, unchangedProgramOf } from '../../../../protocol/container-program.ts';
 import type {
   ProcessExited,
   ProcessStart,
@@ -81,7 +81,7 @@ export function startProcess(kernel: Kernel, event: { type: string; body?: unkno
   state.startedMs = self.monotonic();
   if (event.type === 'volumes.listed') makeSubPaths(kernel);
   // A real image runs its command itself.
-  const argv = workload.linux === undefined ? commandOf(config) : undefined;
+  const argv = hasRealImage(workload) ? undefined : commandOf(config);
   setPlan(kernel, argv === undefined ? planProcess(config, workload) : planCommand(workload, argv));
   if (argv !== undefined) tellAll(kernel, 'onLaunch', argv);
   if (state.question !== undefined) replyStarted(self, state.question);

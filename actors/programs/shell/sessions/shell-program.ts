@@ -1,5 +1,6 @@
 /** The shell as a program: it runs the container's command, probes, hooks, and the commands of `kubectl exec`. */
 
+import { hasRealImage } from '../../../../protocol/container-program.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type { PortsListed } from '../../../../protocol/messages/network.ts';
 import type { ExecRun } from '../../../../protocol/messages/streaming.ts';
@@ -27,7 +28,7 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
   initialState: () => ({ sessions: new Map(), lives: undefined, sessionCount: 0, notRun: undefined }),
   onLaunch: launch,
   onExec(process, question, isHung) {
-    if (!hasRealImage(process)) execs.startExec(process, { question, isHung });
+    if (!hasRealImage(process.input.workload)) execs.startExec(process, { question, isHung });
   },
   onAttach: lives.attachMain,
   onResponse(process, { answer, headers }, note) {
@@ -62,7 +63,7 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
     },
     'signal.send': terminateCommand,
     'exec.run'(process, event: ExecRun) {
-      if (!hasRealImage(process)) lives.startExec(process, event);
+      if (!hasRealImage(process.input.workload)) lives.startExec(process, event);
     },
     'input.typed': lives.handleInput,
     'stream.broken': lives.closeInput,
@@ -71,11 +72,6 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
   memoryBytes: (process) => Math.max(0, scriptBytes(process)),
   busyCores: ({ state }) => [...state.sessions.values()].map(({ busyCores }) => busyCores),
 });
-
-/** A real image runs all commands itself. */
-function hasRealImage({ input }: ShellHost): boolean {
-  return input.workload.linux !== undefined;
-}
 
 /** Starts a shell for those who attach, or runs the first step of the command. */
 function launch(process: ShellHost, argv: readonly string[]): void {

@@ -1,18 +1,18 @@
 /** Serves the calls of the simulated clients with the functions that a script exports. */
 
 import type { Socket } from 'node:net';
+import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
+import { inspect } from 'node:util';
 import {
   contentOfMessage,
   type HttpMessage,
   makeReader,
   readBytes,
-} from '../../../../actors/network/http/http-reader.ts';
-import { writeResponse } from '../../../../actors/network/http/http-text.ts';
-import { encodeBytes } from '../../../../protocol/byte-text.ts';
-import { type AdapterCall, adapterPort, dataKinds } from '../../../../protocol/client-history.ts';
-import { builtin, type Internal } from '../internals.ts';
-import { exit, setup, tell } from '../kernel.ts';
-import { type ConnectionSource, Connections, sharedStore } from './connections.ts';
+} from '../../../actors/network/http/http-reader.ts';
+import { writeResponse } from '../../../actors/network/http/http-text.ts';
+import { encodeBytes } from '../../../protocol/byte-text.ts';
+import { type AdapterCall, adapterPort, dataKinds } from '../../../protocol/client-history.ts';
+import { type Adapter, type ConnectionSource, Connections, sharedStore } from './connections.ts';
 import { Watches } from './watches.ts';
 
 /** What each function gets between its client and its signal. */
@@ -28,18 +28,14 @@ const argumentsOf: Readonly<Record<string, (call: AdapterCall) => unknown[]>> = 
 const returnsList = ['members', 'entries', 'watch'];
 const returnsText = ['read', 'dequeue'];
 
-/** A mistake in the adapter, which is no failure of the server. */
-function reject(what: string): never {
-  tell('print', 'stderr', `${what}\n`);
-  tell('panic', { text: what, stack: [], words: '' });
-  return exit(1);
-}
+/** Ends the process for a mistake in the adapter. */
+type Reject = (what: string) => never;
 
 /** Returns the values of a result. Nothing is turned into a text, since that could look like a wrong answer of the server. */
-function valuesOf(name: string, result: unknown): readonly string[] {
+function valuesOf(name: string, result: unknown, reject: Reject): readonly string[] {
   const isText = (value: unknown) => typeof value === 'string';
   const refuse = (expected: string) =>
-    reject(`the adapter's ${name} must return ${expected}, not ${builtin('util').inspect(result, { depth: 0 })}`);
+    reject(`the adapter's ${name} must return ${expected}, not ${inspect(result, { depth: 0 })}`);
   if (name === 'compareAndSwap') return typeof result === 'boolean' ? [`${result}`] : refuse('true or false');
   if (returnsList.includes(name))
     return Array.isArray(result) && result.every(isText) ? result : refuse('a list of strings');
@@ -50,12 +46,11 @@ function valuesOf(name: string, result: unknown): readonly string[] {
 /** Runs some work with a signal that ends after a time. It fails then, whether or not the work heeds the signal. */
 function within<Result>(ms: number, work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
   const controller = new AbortController();
-  const { setTimeout, clearTimeout } = builtin('timers');
   return new Promise((resolve, fail) => {
     const timer = setTimeout(() => {
       controller.abort(new Error('the call has timed out'));
       // A watch answers that it has no events.
-      builtin('timers').setImmediate(fail, controller.signal.reason);
+      setImmediate(fail, controller.signal.reason);
     }, ms);
     work(controller.signal)
       .then(resolve, fail)
@@ -78,10 +73,11 @@ function listen(handle: (request: HttpMessage) => Promise<readonly [number, stri
       }
     });
   };
-  builtin('net').createServer(accept).listen(adapterPort, '0.0.0.0');
+  // Most processes never need this module.
+  (require('node:net') as typeof import('node:net')).createServer(accept).listen(adapterPort, '0.0.0.0');
 }
 
-function serve(adapter: Internal, connections: ConnectionSource): void {
+function serve(adapter: Adapter, connections: ConnectionSource, reject: Reject): void {
   const watches = new Watches(adapter);
   const names = Object.keys(argumentsOf).filter((name) => typeof adapter[name] === 'function');
   const linesOf = (values: readonly string[]) => values.map((value) => `${value}\n`).join('');
@@ -93,12 +89,12 @@ function serve(adapter: Internal, connections: ConnectionSource): void {
     const make = (client: unknown, signal: AbortSignal) =>
       name === 'watch'
         ? watches.next(client, call, signal)
-        : adapter[name](client, ...(argumentsOf[name]?.(call) ?? []), signal);
+        : adapter[name]?.(client, ...(argumentsOf[name]?.(call) ?? []), signal);
     try {
       const result = await connections.use(call, (open) =>
         within(call.timeoutMs, async (signal) => make(await open(signal), signal)),
       );
-      return [200, linesOf(valuesOf(name, result))];
+      return [200, linesOf(valuesOf(name, result, reject))];
     } catch (error) {
       return [502, error instanceof Error ? error.message || error.name : String(error)];
     }
@@ -106,15 +102,16 @@ function serve(adapter: Internal, connections: ConnectionSource): void {
 }
 
 /** Serves what a script exports, if that is an adapter. With an argument, the store is in this process. */
-export async function serveAdapter(exported: Internal): Promise<void> {
-  const hasPair = (one: Internal) =>
-    Object.values(dataKinds).some(
-      ({ write, read }) => typeof one?.[write] === 'function' && typeof one[read] === 'function',
-    );
-  const adapter = [exported?.default?.default, exported?.default, exported].find(hasPair);
-  const pairs = Object.values(dataKinds).map(({ write, read }) => `${write} and ${read}`);
-  if (adapter === undefined && setup.isAdapter) reject(`the adapter must export an object with ${pairs.join(', or ')}`);
+export async function serveAdapter(exported: unknown, isRequired: boolean, reject: Reject): Promise<void> {
+  const defaultOf = (value: unknown) => (value as { default?: unknown } | undefined)?.default;
+  const candidates = [defaultOf(defaultOf(exported)), defaultOf(exported), exported] as (Adapter | undefined)[];
+  const kinds = Object.values(dataKinds);
+  const adapter = candidates.find((one) =>
+    kinds.some(({ write, read }) => typeof one?.[write] === 'function' && typeof one[read] === 'function'),
+  );
+  const pairs = kinds.map(({ write, read }) => `${write} and ${read}`);
+  if (adapter === undefined && isRequired) reject(`the adapter must export an object with ${pairs.join(', or ')}`);
   if (adapter === undefined) return;
-  const [, place] = setup.argv;
-  serve(adapter, place === undefined ? new Connections(adapter) : await sharedStore(adapter, place));
+  const [, , place] = process.argv;
+  serve(adapter, place === undefined ? new Connections(adapter) : await sharedStore(adapter, place), reject);
 }

@@ -1,7 +1,9 @@
 /** The clients that an adapter opens: one for each simulated client, or one store for all. */
 
-import type { AdapterCall } from '../../../../protocol/client-history.ts';
-import type { Internal } from '../internals.ts';
+import type { AdapterCall } from '../../../protocol/client-history.ts';
+
+/** The functions that a script exports, by their names. */
+export type Adapter = Readonly<Record<string, ((...args: unknown[]) => unknown) | undefined>>;
 
 type Open = (signal: AbortSignal) => Promise<unknown>;
 
@@ -11,11 +13,11 @@ export interface ConnectionSource {
 }
 
 export class Connections implements ConnectionSource {
-  readonly #adapter: Internal;
+  readonly #adapter: Adapter;
   /** By the number of the simulated client and the server. */
   readonly #opened = new Map<string, Promise<unknown>>();
 
-  constructor(adapter: Internal) {
+  constructor(adapter: Adapter) {
     this.#adapter = adapter;
   }
 
@@ -42,14 +44,14 @@ export class Connections implements ConnectionSource {
     if (this.#adapter.close === undefined) return;
     this.#opened
       .get(key)
-      ?.then((client) => this.#adapter.close(client))
+      ?.then((client) => this.#adapter.close?.(client))
       .catch(() => {});
     this.#opened.delete(key);
   }
 }
 
 /** Opens a store once. On SIGTERM it waits for the open calls, and closes the store. */
-export async function sharedStore(adapter: Internal, place: string): Promise<ConnectionSource> {
+export async function sharedStore(adapter: Adapter, place: string): Promise<ConnectionSource> {
   const store = adapter.open === undefined ? place : await adapter.open(place, new AbortController().signal);
   const open = new Set<Promise<unknown>>();
   let isClosing = false;

@@ -1,7 +1,7 @@
 /** A watch is one call of the adapter's `watch`. It outlasts the calls of its client, which each fetch some of its events. */
 
-import type { AdapterCall } from '../../../../protocol/client-history.ts';
-import type { Internal } from '../internals.ts';
+import type { AdapterCall } from '../../../protocol/client-history.ts';
+import type { Adapter } from './connections.ts';
 
 interface Watch {
   readonly name: string;
@@ -16,10 +16,10 @@ interface Watch {
 const eventsMax = 100;
 
 export class Watches {
-  readonly #adapter: Internal;
+  readonly #adapter: Adapter;
   readonly #byClient = new Map<number, Watch>();
 
-  constructor(adapter: Internal) {
+  constructor(adapter: Adapter) {
     this.#adapter = adapter;
   }
 
@@ -50,9 +50,9 @@ export class Watches {
       end(() => {
         throw error;
       });
-    const running = (async () => this.#adapter.watch(client, Number(call.value), onEvent, watch.controller.signal))();
+    const running = (async () => this.#adapter.watch?.(client, Number(call.value), onEvent, watch.controller.signal))();
     running.then(
-      (oldest) => (oldest > 0 ? end(() => [`oldest ${oldest}`]) : fail(new Error('the watch has ended'))),
+      (oldest) => (Number(oldest) > 0 ? end(() => [`oldest ${oldest}`]) : fail(new Error('the watch has ended'))),
       fail,
     );
     this.#byClient.set(call.client, watch);

@@ -71,7 +71,8 @@ const poolSwitchOdds = 2;
 /** One in so many of the calls of a thread pool takes longer, by up to that time. */
 const holdOdds = 16;
 const holdMsMax = 0.5;
-const heldCalls = /^(open|openat|p?readv?|p?writev?|pread64|pwrite64|close)$/;
+const heldCalls =
+  /^(open|close$|p?read|p?write|f?truncate|copy_file|sendfile|rename|(un|sym)?link|(mk|rm)dir|(new)?[fl]?stat|f?access|getdents)/;
 /** A signal with a handler ends these even with `SA_RESTART`. */
 const neverRepeated = /^(p?poll|p?select6?|epoll_p?wait2?|pause|rt_sig(suspend|timedwait)|sem(timed)?op)$/;
 /** With these a server looks for work. A shorter wait in another call, as for a collector's threads, is no pause. */

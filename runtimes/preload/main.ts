@@ -89,18 +89,19 @@ function watchStatecharts(): void {
 
 /** Calls a function with what the main script exports, once that has run. */
 function afterMainScript(handle: (exported: unknown) => void): void {
-  const imports = channel('tracing:module.import:asyncEnd');
-  const finish = (exported: unknown) => {
-    imports.unsubscribe(onImport);
-    handle(exported);
-  };
+  const imports = channel('tracing:module.import:start');
   const onImport = (message: unknown) => {
-    const { parentURL, result } = message as { parentURL?: string; result?: unknown };
-    if (parentURL === undefined && result !== undefined) finish(result);
+    const { parentURL, url } = message as { parentURL?: string; url: string };
+    if (parentURL !== undefined) return;
+    imports.unsubscribe(onImport);
+    // By then Node.js has begun to run it. It also reports if that fails.
+    runLater(() => import(url).then(handle, () => {}));
   };
   imports.subscribe(onImport);
   process.nextTick(() => {
-    if (process.mainModule?.loaded) finish(process.mainModule.exports);
+    if (!process.mainModule?.loaded) return;
+    imports.unsubscribe(onImport);
+    handle(process.mainModule.exports);
   });
 }
 

@@ -72,14 +72,15 @@ describe.skipIf(!hasImages || !hasNatsServer)('another kind of machine', { timeo
     for (const { until } of workers) expect(await until(/rejected this worker/)).not.toContain('fetching');
   });
 
-  test('with another release of Node.js plays no seed of a Node.js program', async () => {
-    writeFileSync(join(root, 'app.js'), 'setInterval(() => {}, 1000);');
+  test('with another Node.js gets that of the lab, and plays the same runs', async () => {
+    writeFileSync(join(root, 'app.js'), 'setInterval(() => console.log(process.version, Math.random()), 1000);');
     const nats = await prepare({ node: './app.js' });
-    await startWorker('old', nats, machineWith('version', 'v26.0.0-old'));
-    const lab = start('lab', `lab run story.yaml --seeds 1..2 ${nats}`);
-    await lab.until(/worker old was rejected: .*v26.0.0-old\); start the worker with Node.js v26/);
-    await startWorker('same', nats);
-    await lab.until(/PASSED/);
+    const worker = await startWorker('old', nats, machineWith('version', 'v26.0.0-old'));
+    const lab = 'lab run story.yaml --seeds 1..2';
+    await run('lab', `${lab} --jobs 1 --output here.jsonl`);
+    await run('lab', `${lab} ${nats} --output there.jsonl`);
+    await worker.until(/fetching the layer/);
+    expect(readFileSync(join(root, 'there.jsonl'), 'utf8')).toBe(readFileSync(join(root, 'here.jsonl'), 'utf8'));
   });
 
   test('runs a lab on workers alone, with the results of one that can do it itself', async () => {

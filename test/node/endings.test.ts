@@ -27,20 +27,14 @@ test.each([
 });
 
 test('an uncaught exception is a panic, with its place', () => {
-  expect(end('throws').log[0]).toBe('RangeError: out of stock');
+  expect(end('throws').log).toContain('RangeError: out of stock');
   expect(panics).toMatchObject([
     { text: 'uncaught RangeError: out of stock', stack: ['Timeout.fail [as _onTimeout] (endings.mjs:7)'] },
   ]);
 });
 
-test('a refusal names the line and the way out, and is no panic of the program', () => {
-  const { code, log } = end('transport');
-  expect(code).toBe(1);
-  expect(log[0]).toMatch(
-    /a worker thread \(node_modules\/thread-stream\/index\.js:\d+, from endings\.mjs:\d+\): .*pino/,
-  );
-  expect(panics).toEqual([]);
-  expect(pods.omissions.at(-1)).toContain('is taken as a crash');
+test('a transport of pino logs from its worker thread', () => {
+  expect([end('transport'), panics]).toEqual([{ code: 0, log: ['{"level":30,"msg":"sent"}'] }, []]);
 });
 
 test('a busy wait takes virtual time', () => {
@@ -49,19 +43,22 @@ test('a busy wait takes virtual time', () => {
 
 test('a full heap ends the container, and not the run', () => {
   const { code, log } = end('fillsHeap', { env: [{ name: 'NODE_OPTIONS', value: '--max-old-space-size=32' }] });
-  expect([code, log.at(-1)]).toEqual([134, expect.stringContaining('heap out of memory')]);
+  // The first process does not get its own SIGABRT, so `abort` ends it with a fault.
+  expect([code, log.join()]).toEqual([139, expect.stringContaining('heap out of memory')]);
+  expect(panics).toHaveLength(1);
 });
 
 test.each([
-  ['handlesSignal', ['node'], 0],
-  ['idles', ['node'], 137],
-  ['idles', ['tini', '--', 'node'], 143],
-])('at SIGTERM, one that %s under %j ends with %i', (name, command, code) => {
+  [['node', 'main.mjs', 'endings', 'handlesSignal'], 0],
+  [['node', 'main.mjs', 'endings', 'idles'], 137],
+  [['sh', '-c', 'exec node main.mjs endings handlesSignal'], 0],
+  [['sh', '-c', 'node main.mjs endings handlesSignal; true'], 137],
+])('at SIGTERM, %j ends with %i', (command, code) => {
   const codes: unknown[] = [];
   const stop = pods.cluster.engine.record({
     sent: ({ type, body }) => type === 'process.exited' && codes.push((body as { exitCode: number }).exitCode),
   });
-  const pod = pods.start([], { command: [...command, 'main.mjs', 'endings', name] });
+  const pod = pods.start([], { command });
   pods.cluster.engine.runFor(5000);
   pods.cluster.delete('pods', pod);
   pods.cluster.engine.runFor(35_000);

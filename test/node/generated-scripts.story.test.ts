@@ -3,7 +3,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import * as fc from 'fast-check';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { mainScript, NodePods, withVolume } from './pods.ts';
@@ -53,8 +53,9 @@ test('the events of a TCP connection', async () => {
 });
 
 test.each(['throws', 'rejects', 'recovers', 'setsCode', 'waitsForEver'])('the end of a process that %s', (name) => {
-  const { status, stdout } = spawnSync(process.execPath, [mainScript, 'endings', name], { encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(process.execPath, [mainScript, 'endings', name], { encoding: 'utf8' });
   const { code, log } = pods.run(['main.mjs', 'endings', name]);
   expect(code).toBe(status);
-  if (code !== 1) expect(log).toEqual(stdout.split('\n').filter(Boolean));
+  const printed = `${stdout}${stderr}`.replaceAll(dirname(mainScript), '/app');
+  expect(log.filter(Boolean)).toEqual(printed.split('\n').filter(Boolean));
 });

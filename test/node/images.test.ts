@@ -1,11 +1,12 @@
 /** What the image of a project has, and how its TypeScript runs. */
 
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { contentOf, findLayer, type Layer } from '../../runtimes/linux/images/layer-cache.ts';
 import { findStoredImage } from '../../runtimes/linux/images/stored-image.ts';
+import type { NodeSettings } from '../../runtimes/modules/addon-module.ts';
 import { changedFiles, readNodeModule } from '../../runtimes/node/modules.ts';
 import { NodePods } from './pods.ts';
 
@@ -23,10 +24,10 @@ function project(files: Files): string {
 }
 
 /** Runs the first file of a project. */
-function run(files: Files) {
-  const pods = new NodePods(join(project(files), Object.keys(files)[0] ?? ''));
+function run(files: Files, container: object = {}, settings: NodeSettings = {}) {
+  const pods = new NodePods(join(project(files), Object.keys(files)[0] ?? ''), {}, settings);
   onTestFinished(() => pods.release());
-  return { ...pods.run([], { command: undefined }), omissions: pods.omissions };
+  return { ...pods.run([], { command: undefined, ...container }), omissions: pods.omissions };
 }
 
 function packageAt(folder: string, code: string, dependencies: object = {}): Files {
@@ -45,7 +46,8 @@ test.each(['{}', '{"type":"module"}', '{"type":"commonjs"}'])(
       'tsconfig.json': '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] }, }, /* a comment */ }',
       ...packageAt('node_modules/lib', 'module.exports = 3'),
     });
-    expect(log.slice(0, 3)).toEqual(['red 3', 'Error: at 8', expect.stringContaining('/app/src/main.ts:8:7')]);
+    expect(log[0]).toBe('red 3');
+    expect(log.join('\n')).toMatch(/Error: at 8\n.*\/app\/src\/main\.ts:8:7/);
   },
 );
 
@@ -155,9 +157,9 @@ test('what git or Docker ignores stays outside, also if the program imports it',
 test.each(['dist', 'dist/*', 'dist/**', '*.js'])('the build is inside although %s is ignored', (pattern) => {
   const files = {
     'dist/main.js': '',
-    '.gitignore': `${pattern}\n*.pem\n${pattern === '*.js' ? '' : 'logs'}\nbuild`,
+    '.gitignore': `${pattern}\n*.pem\n${pattern === '*.js' ? '' : 'logs'}\nold`,
     'package.json': '{}',
-    ...marked('dist/routes/lazy.js', 'dist/logs/format.js', 'dist/page.html', 'dist/tls.pem', 'build/unused.js'),
+    ...marked('dist/routes/lazy.js', 'dist/logs/format.js', 'dist/page.html', 'dist/tls.pem', 'old/unused.js'),
   };
   expect(packed(files)).toEqual(['dist/routes/lazy.js', 'dist/logs/format.js', 'dist/page.html']);
 });
@@ -220,4 +222,86 @@ test('an edit of an ignore file above the package makes another image', () => {
 test('a run names the ignored module that its program imports, and the line that includes it', () => {
   const { code, omissions } = run({ 'main.ts': "import './keys.ts';", 'keys.ts': '', '.gitignore': 'keys.ts' });
   expect([code, omissions.join()]).toEqual([1, expect.stringContaining('`include: [keys.ts]`')]);
+});
+
+test('a command runs as it is written, so Node.js itself strips the types', () => {
+  const files = { 'main.ts': "import { Order } from './order.ts';\nconsole.log('ran');", 'order.ts': 'export interface Order {}' };
+  expect(run(files).log).toEqual(['ran']);
+  expect(run(files, { command: ['node', 'main.ts'] }).log.join()).toContain("does not provide an export named 'Order'");
+});
+
+test('npm start runs the start script, with the tool that it names', () => {
+  const manifest = { scripts: { start: 'STAGE=one tool --flag' }, devDependencies: { runner: '1' } };
+  const folder = project({
+    'main.js': '',
+    'package.json': JSON.stringify(manifest),
+    'node_modules/runner/package.json': '{ "bin": { "tool": "cli.js" } }',
+    'node_modules/runner/cli.js': '#!/usr/bin/env node\nconsole.log(process.env.STAGE, process.argv[2]);',
+  });
+  chmodSync(join(folder, 'node_modules/runner/cli.js'), 0o755);
+  const pods = new NodePods(join(folder, 'main.js'));
+  onTestFinished(() => pods.release());
+  const { code, log } = pods.run([], { command: ['npm', 'start'] });
+  expect([code, log.at(-1), pods.omissions]).toEqual([0, 'one --flag', []]);
+});
+
+test('other development dependencies, and commands that the image lacks, are named', () => {
+  const files = {
+    'main.js': "require('child_process').spawnSync('ffmpeg');\ntry { console.log(require(String('pretty'))) } catch {}",
+    'package.json': '{ "devDependencies": { "pretty": "1" } }',
+    ...packageAt('node_modules/pretty', 'module.exports = "pretty"'),
+  };
+  const command = expect.stringContaining('the command ffmpeg');
+  expect(run(files).omissions).toEqual(expect.arrayContaining([command, expect.stringContaining('`include: [node_modules]`')]));
+  expect(run(files, {}, { include: ['node_modules'] }).log).toEqual(['pretty']);
+});
+
+test('hidden build output is inside, without its secrets', () => {
+  const files = { 'main.js': '', '.gitignore': '.next', '.dockerignore': '.next', ...marked('.next/BUILD_ID', '.next/.env') };
+  expect(packed(files)).toEqual(['.next/BUILD_ID']);
+});
+
+test.each<[string, Files, object[], number]>([
+  ['is named', {}, [{ name: 'A', value: '1' }], 1],
+  ['is not named if the container has its variables', {}, ['A', 'B'].map((name) => ({ name, value: '' })), 0],
+  ['is not named if Docker leaves it out too', { '.dockerignore': '.env' }, [], 0],
+])('a .env that the program asks for %s', (_, others, env, count) => {
+  const files = { 'main.js': "console.log(require('fs').existsSync('.env'))", '.env': 'A=1\nB=2', ...others };
+  const { log, omissions } = run(files, { env });
+  expect([log, omissions.length]).toEqual([['false'], count]);
+});
+
+test('a link that leads out of the folder is named, and followed once it is included', () => {
+  const link = join(project({ 'settings.json': 'outside' }), 'settings.json');
+  const files = { 'main.js': "console.log(require('fs').readFileSync('settings.json', 'utf8'))", 'settings.json': { link } };
+  expect(run(files).omissions.join()).toContain('`include: [settings.json]`');
+  expect(run(files, {}, { include: ['settings.json'] }).log).toEqual(['outside']);
+});
+
+test('an edit of a file of the program stores no package again', () => {
+  const folder = project({ 'main.js': "require('lib')", ...packageAt('node_modules/lib', '1') });
+  const layers = () => findStoredImage(readNodeModule(join(folder, 'main.js')).node?.image)?.layers ?? [];
+  const before = layers();
+  writeFileSync(join(folder, 'runs.log'), 'PASSED');
+  expect(layers().map((layer, i) => layer === before[i])).toEqual([true, true, true, false]);
+});
+
+test('an edit of a tsconfig.json that another one extends makes another image', () => {
+  const folder = project({
+    'app/main.ts': 'export class A { field?: number }',
+    'app/package.json': '{}',
+    'app/tsconfig.json': '{ "extends": "../base.json" }',
+    'base.json': '{ "compilerOptions": { "useDefineForClassFields": true } }',
+  });
+  const read = () => readNodeModule(join(folder, 'app/main.ts')).node?.image;
+  const before = read();
+  writeFileSync(join(folder, 'base.json'), '{ "compilerOptions": { "useDefineForClassFields": false } }');
+  expect(read()).not.toBe(before);
+});
+
+test.each([
+  ['bin/nod', 'which is no file'],
+  ['/bin/sh', 'which is not called node'],
+])('the execPath %s is refused', (execPath, why) => {
+  expect(() => readNodeModule(join(project({ 'main.js': '' }), 'main.js'), { execPath })).toThrow(why);
 });

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { builtProgram } from '../built.ts';
+import { canTrace } from '../linux/images/has-images.ts';
 
 const story = `
 name: a program loops
@@ -30,10 +31,10 @@ function descendantsOf(pid: number): number[] {
 
 const statusOf = (pid: number) => readProc(`${pid}/stat`).split(') ').at(-1)?.split(' ') ?? [];
 const isAlive = (pid: number) => !['', 'Z'].includes(statusOf(pid)[0] ?? '');
-/** Only a program is named `node` without a path. Its start takes less than a second of CPU time. */
-const isLooping = (pid: number) => readProc(`${pid}/cmdline`).startsWith('node') && Number(statusOf(pid)[11]) > 100;
+/** Only programs are traced. Their start takes less than a second of CPU time. */
+const isLooping = (pid: number) => /^TracerPid:\t[1-9]/m.test(readProc(`${pid}/status`)) && Number(statusOf(pid)[11]) > 100;
 
-test.skipIf(process.platform !== 'linux').each(['run story.yaml', 'lab run story.yaml --seeds 1..2 --jobs 2'])(
+test.skipIf(!canTrace).each(['run story.yaml', 'lab run story.yaml --seeds 1..2 --jobs 2'])(
   'troupe %s leaves no process after kill -9',
   { timeout: 120_000 },
   async (words) => {

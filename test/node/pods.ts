@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
-import { languageDefaults } from '../../runtimes/modules/addon-module.ts';
+import { languageDefaults, type NodeSettings } from '../../runtimes/modules/addon-module.ts';
 import { nodeAddonOf, readNodeModule } from '../../runtimes/node/modules.ts';
 import { startTestCluster, type TestCluster, type TestClusterOptions } from '../test-cluster.ts';
 
@@ -27,14 +27,14 @@ export class NodePods {
   readonly omissions: string[] = [];
   #count = 0;
 
-  constructor(script: string, options: TestClusterOptions = {}) {
-    const { name, programs = [] } = nodeAddonOf(readNodeModule(script));
+  constructor(script: string, options: TestClusterOptions = {}, settings: NodeSettings = {}) {
+    const { name, programs = [] } = nodeAddonOf(readNodeModule(script, settings));
     const workload = { ...languageDefaults.node, node: name, program: name };
     this.cluster = startTestCluster({ nodes: 1, images: [{ image: 'program', workload }], programs, ...options });
     this.cluster.engine.record({
       reported: (_address, evidence) => {
-        if (evidence.type === 'omission.found' && evidence.omission.text !== undefined)
-          this.omissions.push(evidence.omission.text);
+        const { text, isMinor } = evidence.type === 'omission.found' ? evidence.omission : {};
+        if (text !== undefined && !isMinor && !this.omissions.includes(text)) this.omissions.push(text);
       },
     });
   }

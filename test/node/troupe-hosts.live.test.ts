@@ -1,6 +1,6 @@
 /** Troupe on itself: two of its hosts run as Node.js programs, on a simulated NATS server. */
 
-import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -12,13 +12,6 @@ import { hasGo } from '../go/has-go.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
-/** A host claims its folder with a hard link, which is not simulated. This is all that is changed. */
-const withoutLinks = `
-const fs = require('node:fs');
-fs.linkSync = (from, to) => fs.copyFileSync(from, to, fs.constants.COPYFILE_EXCL);
-require('node:module').syncBuiltinESMExports();
-`;
-
 /** A host is ready once its nodes are, while it holds its lease and an API server responds. */
 const hostPod = (name: string, command: string) => `
   - apiVersion: v1
@@ -29,7 +22,6 @@ const hostPod = (name: string, command: string) => `
         - name: host
           image: troupe
           args: [${command}, --nats, "nats://nats:4222", --name, ${name}, --nodes, "1", --metrics, "0.0.0.0:9464"]
-          env: [{ name: NODE_OPTIONS, value: --require /app/without-links.cjs }]
           readinessProbe: { httpGet: { path: /readyz, port: 9464 }, periodSeconds: 1 }`;
 
 const story = `
@@ -60,7 +52,6 @@ test.skipIf(!hasGo)('two hosts form a cluster, and outlive a long pause of NATS'
   cpSync(builtProgram(), join(folder, 'dist'), { recursive: true });
   cpSync(join(root, 'package.json'), join(folder, 'package.json'));
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
-  writeFileSync(join(folder, 'without-links.cjs'), withoutLinks);
   const { outcome, error } = runOnce(parseStory(story, { file: 'hosts.yaml', folder }), silentReporter);
   expect(error).toBeUndefined();
   expect(outcome?.stop).toBeUndefined();

@@ -211,6 +211,8 @@ class LayoutMaker {
   /** Notes the tools that the image has not got, with their commands. */
   leaveOutTools(tools: ReadonlyMap<string, readonly string[]>): void {
     const has = (path: string) => this.packages.has(path) || this.#found.keys().some((at) => wayFrom(path, at));
+    // Node.js seeks no package in a folder that is not there.
+    if (tools.size > 0) this.packages.set(`${imageFolder}/${allPackages}`, plainFolder);
     for (const [name, commands] of tools)
       for (const part of [name.replace(/\/.*/, ''), name, ...commands.map((command) => `.bin/${command}`)]) {
         const path = `${imageFolder}/${allPackages}/${part}`;

@@ -25,7 +25,7 @@ export function setsCode() {
 }
 
 export const waitsForEver = () => new Promise(() => {});
-export const transport = () => void pino({ transport: { target: 'pino/file' } });
+export const transport = () => void pino({ base: null, timestamp: false, transport: { target: 'pino/file' } }).info('sent');
 export const idles = () => void setInterval(() => {}, 1000);
 
 export function handlesSignal() {

@@ -1,6 +1,8 @@
 // What a program can find out about its machine, and what it tries to reach there.
 import { execFileSync, spawn } from 'node:child_process';
+import cluster from 'node:cluster';
 import crypto from 'node:crypto';
+import { once } from 'node:events';
 import fs from 'node:fs';
 import { builtinModules, createRequire } from 'node:module';
 import os from 'node:os';
@@ -90,14 +92,34 @@ export const escapes = (outside) =>
     openAsBlob: () => fs.openAsBlob(`${outside}/secret.cjs`),
     opendir: () => fs.opendirSync(outside),
     internals: () => require('internal/test/binding'),
-    binding: () => new (process.binding('process_wrap').Process)(),
-    spawn: () => spawn('true'),
-    execFileSync: () => execFileSync('true'),
-    worker: () => new Worker('', { eval: true }),
-    addOn: () => process.dlopen({}, `${outside}/none.node`),
+    child: () => `${execFileSync('sh', ['-c', `cat ${outside}/secret.cjs || printf none`])}`,
+    addOn: () => process.dlopen({ exports: {} }, `${outside}/secret.cjs`),
     snapshot: () => v8.writeHeapSnapshot(`${outside}/heap`),
     write: () => fs.mkdirSync(outside, { recursive: true }) && fs.writeFileSync(`${outside}/written`, 'text'),
   });
+
+export const parts = () =>
+  attempts({
+    child: () => `${execFileSync(process.execPath, ['-p', '"child"'])}`.trim(),
+    worker: async () =>
+      (await once(new Worker("require('worker_threads').parentPort.postMessage('worker')", { eval: true }), 'message'))[0],
+    async cluster() {
+      fs.writeFileSync('/tmp/w.cjs', "require('http').createServer((_, answer) => answer.end('cluster')).listen(8000)");
+      cluster.setupPrimary({ exec: '/tmp/w.cjs' });
+      await once(cluster.fork(), 'listening');
+      const text = await (await fetch('http://127.0.0.1:8000/', { headers: { connection: 'close' } })).text();
+      cluster.disconnect();
+      return text;
+    },
+    sqlite: () => new (require('node:sqlite').DatabaseSync)('/tmp/db').prepare('select 1 + 2 as sum').get().sum,
+    addOn: async () => (await import('msgpackr')).isNativeAccelerationEnabled,
+  });
+
+export async function watches() {
+  const watcher = fs.watch('/tmp');
+  spawn('touch', ['/tmp/made']);
+  return once(watcher, 'change').finally(() => watcher.close());
+}
 
 /** Returns the public modules of Node that cannot be loaded. */
 export function modules() {

@@ -109,7 +109,11 @@ const programs = [
       "import('./test/linux/images/has-images.ts').then((m) => process.exit(+!m.canTrace))",
     ],
     from: 'docs/reference/linux.md says what that needs',
-    files: ['test/linux/fixed-machine/*.test.ts'],
+    files: [
+      'test/{linux/fixed-machine,node}/*.test.ts',
+      'test/own-invariants.test.ts',
+      'cli/live/{cluster-options,saved-addons}.test.ts',
+    ],
     isForFirstTier: true,
   },
   {

@@ -168,7 +168,7 @@ export function writeTcp(network: Network, socket: TcpSocket, bytes: Uint8Array)
 }
 
 /** Takes room in the send buffer, and returns how much. */
-export function reserveTcp({ host }: Network, socket: TcpSocket, bytes: number): number {
+function reserveTcp({ host }: Network, socket: TcpSocket, bytes: number): number {
   const room = socket.link === undefined ? 0 : host.reserve(socket.link, bytes);
   socket.isFull = room === 0;
   return room;

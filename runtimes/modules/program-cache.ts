@@ -1,7 +1,17 @@
 /** A cache of built programs: a file for each, named by its hash, and records of what was last built from what. */
 
 import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { syncFile } from '../../engine/disk/durable-files.ts';
 import { cacheFolder } from '../../engine/disk/folders.ts';

@@ -11,8 +11,8 @@ import {
   type AddonModule,
   describeModule,
   type NodeImage,
-  nodePrefix,
   type NodeSettings,
+  nodePrefix,
   nodeSettingsOf,
 } from '../modules/addon-module.ts';
 import { isFile, isOwnFile, recordedPathsOf } from '../modules/recorded-modules.ts';
@@ -105,7 +105,9 @@ export function describeDifferences(module: AddonModule): string[] {
   const { node, names } = module;
   if (node === undefined) return [];
   if (isImitated(node))
-    return [`${names} was recorded before Troupe 0.10.0. Its present files run on the real Node.js, so the run may differ`];
+    return [
+      `${names} was recorded before Troupe 0.10.0. Its present files run on the real Node.js, so the run may differ`,
+    ];
   const lines: string[] = [];
   const isCached = findImage(node.image, node.script) !== undefined;
   const script = scriptOf(module);

@@ -5,23 +5,16 @@ import type { RaisedError } from '../process/panics.ts';
 
 const framesMax = 12;
 const causesMax = 20;
-export const panicLengthMax = 300;
-
-/** A call in a file of the program. */
-export interface StackCall {
-  readonly name: string;
-  readonly path: string;
-  readonly line: string;
-}
+const panicLengthMax = 300;
 
 /** Returns the calls in a stack trace that are neither Node's nor Troupe's, the innermost first. */
-export function callsIn(stack: unknown): StackCall[] {
+function callsIn(stack: unknown): { name: string; path: string; line: string }[] {
   const lines = String(stack).matchAll(/^ +at (?:async )?(?:(.+?) \()?(?:file:\/\/)?(\/[^:\n]+):(\d+):\d+/gm);
   const calls = [...lines].map(([, name = '<anonymous>', path = '', line = '']) => ({ name, path, line }));
   return calls.filter(({ path }) => path !== __filename).slice(0, framesMax);
 }
 
-export function isError(thrown: unknown): thrown is NodeJS.ErrnoException {
+function isError(thrown: unknown): thrown is NodeJS.ErrnoException {
   return typeof (thrown as Error | undefined)?.stack === 'string';
 }
 

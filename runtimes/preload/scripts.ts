@@ -3,7 +3,12 @@
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type * as Esbuild from 'esbuild';
+import { reportDescriptor } from '../../kernel/processes/program-watcher.ts';
 import { nodeCache } from '../modules/program-cache.ts';
+import type { CallOf, ProgramReports } from './reports.ts';
+
+const oldNode: CallOf<ProgramReports> = ['omit', 'watching a Node.js before version 18'];
+const reportOldNode = `require('fs').writeSync(${reportDescriptor}, '${JSON.stringify(oldNode)}')`;
 
 /** By their paths in the folder of the runtimes. */
 export const scripts = {
@@ -12,7 +17,7 @@ export const scripts = {
   'preload/main': {
     minifyWhitespace: true,
     target: 'node14',
-    banner: { js: "if (parseInt(require('process').versions.node) < 18) return;" },
+    banner: { js: `if (parseInt(require('process').versions.node) < 18) return ${reportOldNode};` },
   },
 } satisfies Record<string, Esbuild.BuildOptions>;
 

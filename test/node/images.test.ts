@@ -225,7 +225,10 @@ test('a run names the ignored module that its program imports, and the line that
 });
 
 test('a command runs as it is written, so Node.js itself strips the types', () => {
-  const files = { 'main.ts': "import { Order } from './order.ts';\nconsole.log('ran');", 'order.ts': 'export interface Order {}' };
+  const files = {
+    'main.ts': "import { Order } from './order.ts';\nconsole.log('ran');",
+    'order.ts': 'export interface Order {}',
+  };
   expect(run(files).log).toEqual(['ran']);
   expect(run(files, { command: ['node', 'main.ts'] }).log.join()).toContain("does not provide an export named 'Order'");
 });
@@ -252,12 +255,19 @@ test('other development dependencies, and commands that the image lacks, are nam
     ...packageAt('node_modules/pretty', 'module.exports = "pretty"'),
   };
   const command = expect.stringContaining('the command ffmpeg');
-  expect(run(files).omissions).toEqual(expect.arrayContaining([command, expect.stringContaining('`include: [node_modules]`')]));
+  expect(run(files).omissions).toEqual(
+    expect.arrayContaining([command, expect.stringContaining('`include: [node_modules]`')]),
+  );
   expect(run(files, {}, { include: ['node_modules'] }).log).toEqual(['pretty']);
 });
 
 test('hidden build output is inside, without its secrets', () => {
-  const files = { 'main.js': '', '.gitignore': '.next', '.dockerignore': '.next', ...marked('.next/BUILD_ID', '.next/.env') };
+  const files = {
+    'main.js': '',
+    '.gitignore': '.next',
+    '.dockerignore': '.next',
+    ...marked('.next/BUILD_ID', '.next/.env'),
+  };
   expect(packed(files)).toEqual(['.next/BUILD_ID']);
 });
 
@@ -273,7 +283,10 @@ test.each<[string, Files, object[], number]>([
 
 test('a link that leads out of the folder is named, and followed once it is included', () => {
   const link = join(project({ 'settings.json': 'outside' }), 'settings.json');
-  const files = { 'main.js': "console.log(require('fs').readFileSync('settings.json', 'utf8'))", 'settings.json': { link } };
+  const files = {
+    'main.js': "console.log(require('fs').readFileSync('settings.json', 'utf8'))",
+    'settings.json': { link },
+  };
   expect(run(files).omissions.join()).toContain('`include: [settings.json]`');
   expect(run(files, {}, { include: ['settings.json'] }).log).toEqual(['outside']);
 });

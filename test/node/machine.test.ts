@@ -84,7 +84,9 @@ test('its folder belongs to the user of the container', () => {
 
 test('a hook runs at once, while the program waits for its startupMs', () => {
   const lifecycle = { postStart: { exec: { command: ['sh', '-c', 'date +%s%3N > /tmp/hook'] } } };
-  const { log } = pods.run(['-p', "[process.pid, Date.now() - fs.readFileSync('/tmp/hook') > 400].join()"], { lifecycle });
+  const { log } = pods.run(['-p', "[process.pid, Date.now() - fs.readFileSync('/tmp/hook') > 400].join()"], {
+    lifecycle,
+  });
   expect(log).toEqual(['1,true']);
 });
 

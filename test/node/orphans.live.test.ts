@@ -32,7 +32,8 @@ function descendantsOf(pid: number): number[] {
 const statusOf = (pid: number) => readProc(`${pid}/stat`).split(') ').at(-1)?.split(' ') ?? [];
 const isAlive = (pid: number) => !['', 'Z'].includes(statusOf(pid)[0] ?? '');
 /** Only programs are traced. Their start takes less than a second of CPU time. */
-const isLooping = (pid: number) => /^TracerPid:\t[1-9]/m.test(readProc(`${pid}/status`)) && Number(statusOf(pid)[11]) > 100;
+const isLooping = (pid: number) =>
+  /^TracerPid:\t[1-9]/m.test(readProc(`${pid}/status`)) && Number(statusOf(pid)[11]) > 100;
 
 test.skipIf(!canTrace).each(['run story.yaml', 'lab run story.yaml --seeds 1..2 --jobs 2'])(
   'troupe %s leaves no process after kill -9',

@@ -35,7 +35,8 @@ export function packJob(job: TrialJob, included: readonly string[]): Uint8Array 
   const paths = [...[...changes.values()].map(({ path }) => path), ...code, ...included.flatMap(filesAt)];
   const files = new Map(paths.map((path) => [pathFromRoot(path), readFileSync(path)]));
   const { addons = [] } = job.script.story.cluster ?? {};
-  for (const module of addons) if (module.go !== undefined) files.set(builtName(module), readFileSync(binaryOf(module)));
+  for (const module of addons)
+    if (module.go !== undefined) files.set(builtName(module), readFileSync(binaryOf(module)));
   const script = withPaths(job.script, pathFromRoot, builtName);
   return gzipSync(serialize({ job: { ...job, script }, files, images: imagesOfJob(addons) } satisfies PackedJob));
 }

@@ -41,7 +41,8 @@ export function nodeWatcher(process: LinuxProcess, kernel: () => ProcessKernel):
       if (!nodePath.test(started.executable) || !isOfMainCommand(started)) return undefined;
       const obstacle = findObstacle(started);
       const { node, clients } = process.workload;
-      const isAdapter = node !== undefined && clients !== undefined && clients.adapter === undefined && started.pid === 1;
+      const isAdapter =
+        node !== undefined && clients !== undefined && clients.adapter === undefined && started.pid === 1;
       if (obstacle === undefined) return `--require=${isAdapter ? adapterPreloadPath : preloadPath}`;
       const text = `Troupe cannot see the exceptions and statecharts of Node.js ${obstacle}, in the container ${process.input.config.name}`;
       reportOmission(process.actor, { name: 'programs', subject: started.executable, text });

@@ -111,7 +111,9 @@ function findNode(script: string, execPath: string | undefined): string {
   const file = resolve(folder, execPath);
   if (isFile(file) && /^node(js)?$/.test(basename(file))) return realpathSync(file);
   const what = `"execPath" names ${execPath}, which ${isFile(file) ? 'is not called node' : 'is no file'}`;
-  throw new InputError([{ file: script, what, fix: `name the program node, with a path that is absolute or starts at ${folder}` }]);
+  throw new InputError([
+    { file: script, what, fix: `name the program node, with a path that is absolute or starts at ${folder}` },
+  ]);
 }
 
 /** @throws InputError */

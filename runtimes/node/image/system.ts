@@ -10,7 +10,8 @@ import { addTree, type Contents, makeLayer, makeOnce, plainFolder, versionOf } f
 import { commandFolder } from './places.ts';
 
 /** What start scripts, probes and hooks usually run. The image has those that the machine has. */
-const commands = `[ awk base64 basename bash cat catatonit chmod chown cmp cp curl cut date dd df diff dirname du dumb-init
+const commands =
+  `[ awk base64 basename bash cat catatonit chmod chown cmp cp curl cut date dd df diff dirname du dumb-init
   echo env expr false find getent grep gzip head hostname id kill ldd ln ls md5sum mkdir mkfifo mktemp mv nc nproc pgrep
   pidof pkill printenv printf ps pwd readlink realpath rm rmdir sed seq sh sha256sum sleep sort stat sync tail tar tee test
   timeout tini touch tr true uname uniq wc wget which whoami xargs yes`.split(/\s+/);
@@ -56,7 +57,9 @@ function addLibraries(contents: Contents, programs: readonly string[]): void {
     throw new InputError([{ file: 'ldd', what, fix: "install your C library's tools, such as Debian's libc-bin" }]);
   }
   for (const [, name, file = ''] of stdout.matchAll(/^\s+(?:(\S+) => )?(\/.+) \(0x\w+\)$/gm)) {
-    contents.set(name === undefined || name.includes('/') ? (name ?? file) : `${libraryFolder}/${name}`, { copyOf: file });
+    contents.set(name === undefined || name.includes('/') ? (name ?? file) : `${libraryFolder}/${name}`, {
+      copyOf: file,
+    });
     if (name !== 'libc.so.6') continue;
     for (const [late, copyOf] of findCommands(lateLibraries, [dirname(file)]))
       contents.set(`${libraryFolder}/${late}`, { copyOf });

@@ -3,12 +3,7 @@
 import type { Socket } from 'node:net';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { inspect } from 'node:util';
-import {
-  contentOfMessage,
-  type HttpMessage,
-  makeReader,
-  readBytes,
-} from '../../../actors/network/http/http-reader.ts';
+import { contentOfMessage, type HttpMessage, makeReader, readBytes } from '../../../actors/network/http/http-reader.ts';
 import { writeResponse } from '../../../actors/network/http/http-text.ts';
 import { encodeBytes } from '../../../protocol/byte-text.ts';
 import { type AdapterCall, adapterPort, dataKinds } from '../../../protocol/client-history.ts';

@@ -1,12 +1,10 @@
-/** What a program and its container send each other without a system call. Node.js also has frames for its sockets. */
+/** What a program and its container send each other without a system call. */
 
 export interface Frame {
   readonly kind:
     | 'request'
     | 'response'
     | 'connect'
-    | 'serve'
-    | 'unlisten'
     | 'accept'
     | 'open'
     | 'data'
@@ -14,20 +12,14 @@ export interface Frame {
     | 'option'
     | 'end'
     | 'close'
-    | 'bind'
-    | 'associate'
-    | 'unbind'
-    | 'datagram'
     | 'lookup'
     | 'signal'
     | 'fileChanged';
-  /** The number of a stream, which is odd if the program has opened it, or a port. */
+  /** The number of a stream, which is odd if the program has opened it. */
   readonly id: number;
   /** A first line and headers, an address, or the name of an error. */
   readonly head?: string | undefined;
   readonly body?: string | Uint8Array;
-  /** The size of the program's data, whose body is text. */
-  readonly bytes?: number;
 }
 
 export function formatHead(first: string, headers: Readonly<Record<string, string | readonly string[]>>): string {

@@ -25,7 +25,8 @@ export function setsCode() {
 }
 
 export const waitsForEver = () => new Promise(() => {});
-export const transport = () => void pino({ base: null, timestamp: false, transport: { target: 'pino/file' } }).info('sent');
+export const transport = () =>
+  void pino({ base: null, timestamp: false, transport: { target: 'pino/file' } }).info('sent');
 export const idles = () => void setInterval(() => {}, 1000);
 
 export function handlesSignal() {

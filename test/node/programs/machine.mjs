@@ -102,7 +102,9 @@ export const parts = () =>
   attempts({
     child: () => `${execFileSync(process.execPath, ['-p', '"child"'])}`.trim(),
     worker: async () =>
-      (await once(new Worker("require('worker_threads').parentPort.postMessage('worker')", { eval: true }), 'message'))[0],
+      (
+        await once(new Worker("require('worker_threads').parentPort.postMessage('worker')", { eval: true }), 'message')
+      )[0],
     async cluster() {
       fs.writeFileSync('/tmp/w.cjs', "require('http').createServer((_, answer) => answer.end('cluster')).listen(8000)");
       cluster.setupPrimary({ exec: '/tmp/w.cjs' });

@@ -1,7 +1,7 @@
 /** The counters behind `cpu.stat`, `/proc/meminfo` and the like. The runtime is asked for them only when one is read. */
 
-import { hasRealImage } from '../../../../protocol/container-program.ts';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
+import { hasRealImage } from '../../../../protocol/container-program.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type { CgroupsList, CgroupsListed, NodeMeasure, NodeMeasured } from '../../../../protocol/messages/container.ts';
 import { clusterOf, nodeAddress, nodeOf } from '../../../../protocol/subjects.ts';

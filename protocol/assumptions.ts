@@ -15,6 +15,7 @@ export const assumptionNames = [
   'classes',
   'annotations',
   'commands',
+  'image-files',
   'probes',
   'ports',
   'pages',

@@ -50,6 +50,7 @@ const assumptionFixes: Partial<Record<AssumptionName, string>> = {
   'hollow-nodes': 'run these pods on full nodes',
   calls: 'describe the calls with "dependencies" in the image of the caller',
   commands: 'do without it, or for a script, describe it with "commands" or "files" in the image',
+  'image-files': 'add a file with "include", or run the real image with "linux"',
   probes: 'set "ports" or "replies" in the image',
   pages: 'set "replies" in the image',
   memory: 'set "memoryBytes" in the image',

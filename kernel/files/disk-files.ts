@@ -128,7 +128,7 @@ export class DiskFiles {
     }
     if (this.#tree.mountOf(path).volume !== undefined) this.#tree.noteRead(path);
     const count = Math.max(0, Math.min(into.length, content.size - (at ?? file.position)));
-    this.#tree.readContent(file.inode, at ?? file.position, into.subarray(0, count));
+    if (count > 0) this.#tree.readContent(file.inode, at ?? file.position, into.subarray(0, count));
     if (at === undefined) file.position += count;
     if (count > 0) reportEvent(this.#tree.state, file.inode, fileEvents.read);
     return count;

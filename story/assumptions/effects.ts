@@ -27,7 +27,7 @@ export interface RunCourse {
 
 /** The assumptions by which a simulated container can fail where the real one works. */
 const canBreak: readonly AssumptionName[] = [
-  ...(['programs', 'commands', 'probes', 'ports', 'pages', 'protocols', 'classes'] as const),
+  ...(['programs', 'commands', 'image-files', 'probes', 'ports', 'pages', 'protocols', 'classes'] as const),
   ...(['memory', 'dns', 'disks', 'sidecars', 'catalogue-images'] as const),
 ];
 
@@ -36,6 +36,7 @@ const risks: Partial<Record<AssumptionName, string>> = {
   probes: 'if the real probe fails, it is never ready or keeps restarting',
   memory: 'if the real program needs more memory, it is OOMKilled',
   commands: 'the real command may fail, wait or do something else',
+  'image-files': 'the program may behave differently in the real image',
 };
 
 /** Finds the effects of assumptions on one run. */

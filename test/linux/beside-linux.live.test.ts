@@ -14,7 +14,7 @@ import { LinuxPods } from './pod.ts';
 const python = '/usr/bin/python3';
 const sourceOf = (name: string) => readFileSync(join(import.meta.dirname, 'programs', name), 'utf8');
 const cases = `interrupted_calls threads exec_from_a_thread programs_that_cannot_start orphans shared_memory system_v
-  locks descriptors_of_events limits scheduling faults process_titles`.split(/\s+/);
+  locks descriptors_of_events limits scheduling faults process_titles wide_arguments`.split(/\s+/);
 
 function compare(file: string, ...args: string[]): void {
   const words = ['-c', sourceOf(file), ...args];

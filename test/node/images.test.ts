@@ -287,7 +287,7 @@ test('a link that leads out of the folder is named, and followed once it is incl
     'main.js': "console.log(require('fs').readFileSync('settings.json', 'utf8'))",
     'settings.json': { link },
   };
-  expect(run(files).omissions.join()).toContain('`include: [settings.json]`');
+  expect(run(files).omissions.join()).toMatch(/the link .*`include: \[settings.json\]`/);
   expect(run(files, {}, { include: ['settings.json'] }).log).toEqual(['outside']);
 });
 
@@ -310,6 +310,12 @@ test('an edit of a tsconfig.json that another one extends makes another image', 
   const before = read();
   writeFileSync(join(folder, 'base.json'), '{ "compilerOptions": { "useDefineForClassFields": false } }');
   expect(read()).not.toBe(before);
+});
+
+test('a tsconfig.json in UTF-16 is named', () => {
+  const folder = project({ 'main.ts': "import '@/one';" });
+  writeFileSync(join(folder, 'tsconfig.json'), '\uFEFF{}', 'utf16le');
+  expect(() => readNodeModule(join(folder, 'main.ts'))).toThrow(`${folder}/tsconfig.json is in UTF-16`);
 });
 
 test.each([

@@ -18,6 +18,7 @@ const folder = realpathSync(mkdtempSync(join(tmpdir(), 'troupe-verdicts-')));
 afterAll(() => rmSync(folder, { recursive: true }));
 const script = join(folder, 'main.js');
 writeFileSync(join(folder, 'package.json'), '{ "name": "app" }');
+writeFileSync(join(folder, '.env'), 'TOKEN=secret');
 copyFileSync(join(import.meta.dirname, 'programs/verdicts.cjs'), script);
 
 const images = [{ image: 'app', workload: { node: script } }];
@@ -44,6 +45,8 @@ test.each<[string, object, string]>([
   ['checksPort', {}, 'passed'],
   ['hasSpareConnection', {}, 'passed'],
   ['readsProc', {}, 'passed'],
+  ['readsEnvFile', {}, 'incomplete'],
+  ['readsEnvFile', { assume: ['image-files'] }, 'passed'],
   ['usesTls', {}, 'passed'],
   ['throws', {}, 'failed'],
   ['throws', { explore: { allowPanics: ["reading 'id'"] } }, 'passed'],

@@ -76,7 +76,7 @@ export class LinuxHost extends RelayingHost {
     const found = this.#image.describeMissing?.(path, env);
     if (found === undefined) return;
     const text = `the container ${name} has asked for ${found.text}`;
-    reportOmission(this.#process.actor, { name: 'commands', subject: found.subject, text });
+    reportOmission(this.#process.actor, { name: 'image-files', subject: found.subject, text });
   }
 }
 

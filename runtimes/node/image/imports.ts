@@ -42,6 +42,8 @@ export class ImportResolver {
       const { getTsconfig, createPathsMatcher }: typeof Tsconfig = createRequire(import.meta.url)('get-tsconfig');
       try {
         const tsconfig = getTsconfig(dirname(file), 'tsconfig.json', this.#read as Map<string, never>);
+        const [wide] = [...this.#read].find(([, text]) => typeof text === 'string' && text.includes('\0')) ?? [];
+        if (wide !== undefined) throw new Error(`${wide.split(':')[1]} is in UTF-16, and must be in UTF-8`);
         return { tsconfig, match: tsconfig && createPathsMatcher(tsconfig) };
       } catch (error) {
         const what = `its tsconfig.json cannot be read: ${(error as Error).message}`;

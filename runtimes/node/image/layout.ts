@@ -4,6 +4,7 @@ import {
   accessSync,
   constants,
   existsSync,
+  lstatSync,
   readdirSync,
   readFileSync,
   readlinkSync,
@@ -158,6 +159,7 @@ class LayoutMaker {
     else
       this.leftOut.set(at, {
         include: relative(this.#directory, at),
+        ...(lstatSync(path).isSymbolicLink() && { isLink: true }),
         ...(hasVariables && { variables: Object.keys(parseEnv(readFileSync(path, 'utf8'))) }),
       });
   }

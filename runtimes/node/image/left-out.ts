@@ -6,6 +6,8 @@ import { commandFolder } from './places.ts';
 export interface LeftOutFile {
   /** What `include` must name to bring it; absent if it cannot be read. */
   readonly include?: string;
+  /** Set for a link that leads out of the program's folder. */
+  readonly isLink?: true;
   /** For a file such as `.env`, the names of its variables. */
   readonly variables?: readonly string[];
 }
@@ -27,14 +29,14 @@ export function describeMissing(
 ): { subject: string; text: string } | undefined {
   if (posix.dirname(path) === commandFolder) {
     const subject = posix.basename(path);
-    const text = `the command ${subject}, which the image of a Node.js program lacks; to run your own image, use \`linux\``;
+    const text = `the command ${subject}, which the image of a Node.js program lacks`;
     return { subject, text };
   }
   const subject = findLeftOut(files, posix.resolve(path));
   if (subject === undefined) return undefined;
-  const { include, variables } = files[subject] as LeftOutFile;
+  const { include, isLink, variables } = files[subject] as LeftOutFile;
   if (variables?.every((name) => Object.hasOwn(env, name))) return undefined;
   if (include === undefined) return { subject, text: `${subject}, which is left out since Troupe cannot read it` };
   const line = `include: [${/^[\w.][\w./-]*$/.test(include) ? include : JSON.stringify(include)}]`;
-  return { subject, text: `${subject}, which is left out of the image unless its workload has \`${line}\`` };
+  return { subject, text: `${isLink ? 'the link ' : ''}${subject}, which is left out of the image unless its workload has \`${line}\`` };
 }

@@ -206,5 +206,16 @@ os.system(f'cd /proc/{os.getpid()}; cat -v cmdline; echo; cat -v environ; echo')
         subprocess.run([sys.executable, '-c', script, length], env={'ROOM': 300 * '.'})
 
 
+def wide_arguments():
+    # An int that is passed on the stack may have garbage in its upper half.
+    futex = 202 if os.uname().machine == 'x86_64' else 98
+    word, past = ctypes.c_int(0), (ctypes.c_long * 2)(0, 1)
+    wait_until = ctypes.c_long(9)
+    libc.syscall(futex, ctypes.byref(word), wait_until, 0, past, None, ctypes.c_long(0x7123456700000001))
+    print(errno.errorcode[ctypes.get_errno()])
+    with open(sys.executable, 'rb') as file:
+        print(os.pread(file.fileno(), 1, 2**62))
+
+
 sys.stdout.reconfigure(line_buffering=True)
 globals()[sys.argv[1]]()

@@ -16,6 +16,7 @@ const ways = {
   hasSpareConnection: () =>
     connect((socket) => socket.write('GET / HTTP/1.1\r\nHost: db\r\n\r\n', () => connect(() => {}))),
   readsProc: () => readFile('/proc/1/stat', () => {}),
+  readsEnvFile: () => readFile('.env', () => {}),
   usesTls: () => fetch('https://api.example.com/').catch(() => setTimeout(ways.usesTls, 500)),
   throws: () => setTimeout(() => undefined.id, 11_000),
   exits: () => setTimeout(() => process.exit(1), 11_000),

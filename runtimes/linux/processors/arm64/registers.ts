@@ -2,7 +2,7 @@
 
 import type { PendingCall } from '../../../../kernel/processes/processor.ts';
 import type { ProcessMemory, Registers } from '../architecture.ts';
-import { getWord, setWord, words } from '../words.ts';
+import { getArgument, getWord, setWord, words } from '../words.ts';
 
 /** The places in `user_pt_regs`. Those of `x0` to `x30` are their numbers. */
 export const places = { call: 8, list: 19, frame: 29, link: 30, sp: 31, pc: 32, state: 33 } as const;
@@ -30,7 +30,7 @@ export function callOf(_: ProcessMemory, registers: Int32Array): PendingCall {
   if (restartErrors.includes(registers[0] as number)) advance(registers, 1);
   return {
     number: registers[2 * places.call] as number,
-    args: argumentPlaces.map((place) => getWord(registers, place)),
+    args: argumentPlaces.map((place) => getArgument(registers, place)),
   };
 }
 

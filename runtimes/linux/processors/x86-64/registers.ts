@@ -2,7 +2,7 @@
 
 import type { PendingCall } from '../../../../kernel/processes/processor.ts';
 import type { ProcessMemory } from '../architecture.ts';
-import { getWord, setWord } from '../words.ts';
+import { getArgument, getWord, setWord } from '../words.ts';
 
 /** The places in `user_regs_struct`. `call` has the number of a call at which the thread has stopped, or else -1. */
 export const places = {
@@ -55,7 +55,7 @@ const argumentPlaces = placesOf('rdi rsi rdx r10 r8 r9');
 export function callOf(memory: ProcessMemory, registers: Int32Array): PendingCall | undefined {
   const next = getWord(registers, places.rip);
   if (getWord(registers, places.rcx) !== next && memory.peek(next - 2, 2).toString('hex') !== '0f05') return undefined;
-  return { number: getWord(registers, places.call), args: argumentPlaces.map((place) => getWord(registers, place)) };
+  return { number: getWord(registers, places.call), args: argumentPlaces.map((place) => getArgument(registers, place)) };
 }
 
 export function repeatCall(registers: Int32Array): void {

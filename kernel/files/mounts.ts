@@ -144,11 +144,12 @@ export function mountTable(config: ContainerConfig): string {
 
 /** Returns whether a path is in /proc or /sys. Programs read those for their metrics, and go on if a file is missing. */
 export function isKernelFile(path: string): boolean {
-  return /^\/(proc|sys)\//.test(path) && !oftenAbsent.includes(path);
+  return /^\/(proc|sys)\//.test(path) && !oftenAbsent.test(path);
 }
 
 /** Most real nodes lack these too. Every tool of coreutils looks for the first, and Node.js for the others. */
-const oftenAbsent = ['/sys/fs/selinux', '/proc/version_signature', '/sys/devices/system/cpu/cpu0/tsc_freq_khz'];
+const oftenAbsent =
+  /^\/(sys\/fs\/selinux$|proc\/version_signature$|sys\/devices\/system\/cpu\/cpu\d+\/(tsc_freq|cpufreq))/;
 
 /** Returns the directory of a path. */
 export function parentOf(path: string): string {

@@ -12,7 +12,7 @@ import { socketTables } from '../sockets/socket-tables.ts';
 import { ticksOf } from './calls/time-calls.ts';
 import { maskOfCapabilities } from './credentials.ts';
 import type { ProcessKernel } from './process-kernel.ts';
-import type { Process, Thread } from './process-table.ts';
+import { type Process, type Thread, unmeasuredWorkMax } from './process-table.ts';
 import { ignoringHandler } from './signals.ts';
 
 /** What is at a path: the text of a file, or the names in a directory, or the target of a link, or an open file. */
@@ -51,7 +51,8 @@ const texts: Readonly<Record<string, (subject: Subject) => string>> = {
   maps: describeMappings,
   oom_score_adj: ({ k, process }) => `${process.oomScoreAdj ?? k.host.config.oomScoreAdj ?? 0}\n`,
   stat: describeNumbers,
-  statm: ({ process: { space } }) => `${mappedBytes(space) / pageBytes} ${space.usedBytes / pageBytes} 0 0 0 0 0\n`,
+  statm: (subject) =>
+    `${mappedBytes(subject.process.space) / pageBytes} ${residentBytes(subject) / pageBytes} 0 0 0 0 0\n`,
   status: describeStatus,
 };
 
@@ -199,13 +200,19 @@ function stateOf({ k, process, thread }: Subject): string {
   return k.state.waits.sleepers.get(thread.id)?.isWoken === false ? 'S (sleeping)' : 'R (running)';
 }
 
+/** Measuring is costly, so the last figure holds until much has happened. */
+function residentBytes({ k, process, thread }: Subject): number {
+  const isOutdated = thread !== undefined && k.table.unmeasuredWork >= unmeasuredWorkMax;
+  return isOutdated ? k.processor.bytesOf(thread.id) : process.space.usedBytes;
+}
+
 function describeNumbers(subject: Subject): string {
   const { process, thread } = subject;
   const { pid, parent, group, session, niceness, threads, space } = process;
   const family = `${thread?.id ?? pid} (${nameOf(subject)}) ${stateOf(subject)[0]} ${parent?.pid ?? 0} ${group} ${session}`;
   const times = `${ticksOf(process.cpuNs)} 0 ${ticksOf(process.childrenCpuNs)} 0`;
   const scheduling = `${20 + niceness} ${niceness} ${threads.length} 0 ${ticksOf(process.startedNs)}`;
-  const memory = `${mappedBytes(space)} ${space.usedBytes / pageBytes} ${2n ** 64n - 1n} 0 0 ${space.stackStart}`;
+  const memory = `${mappedBytes(space)} ${residentBytes(subject) / pageBytes} ${2n ** 64n - 1n} 0 0 ${space.stackStart}`;
   return `${family} 0 -1 0 0 0 0 0 ${times} ${scheduling} ${memory}${' 0'.repeat(24)}\n`;
 }
 
@@ -218,6 +225,7 @@ function describeStatus(subject: Subject): string {
   const handledBy = (isMeant: (handler: number) => boolean) =>
     maskOf(actions.keys().filter((one) => isMeant(actions.get(one)?.handler ?? 0)));
   const kilobytes = (bytes: number) => `${`${bytes / 1024}`.padStart(8)} kB`;
+  const resident = kilobytes(residentBytes(subject));
   return Object.entries({
     Name: nameOf(subject),
     Umask: process.umask.toString(8).padStart(4, '0'),
@@ -230,8 +238,8 @@ function describeStatus(subject: Subject): string {
     Gid: [...gids, gids[1]].join('\t'),
     Groups: `${groups.join(' ')} `,
     VmSize: kilobytes(mappedBytes(space)),
-    VmHWM: kilobytes(space.usedBytes),
-    VmRSS: kilobytes(space.usedBytes),
+    VmHWM: resident,
+    VmRSS: resident,
     Threads: process.threads.length,
     SigPnd: maskOf(thread?.pending.map(({ signal }) => signal) ?? []),
     ShdPnd: maskOf(process.pending.map(({ signal }) => signal)),

@@ -167,6 +167,9 @@ const finiteLimits: Readonly<Record<number, Limit>> = {
   14: [0, 0],
 };
 
+/** After so many calls and mapped pages, the last figures of the memory are outdated. */
+export const unmeasuredWorkMax = 1000;
+
 export function initialTable(): ProcessTable {
   return {
     clock: { nowNs: 0, readingNs: readingNsMin, wallOffsetUs: 0 },

@@ -26,7 +26,8 @@ export function readNodeModule(path: string, settings?: NodeSettings): AddonModu
   const stats = statSync(path, { throwIfNoEntry: false });
   if (!stats?.isFile()) {
     const what = stats === undefined ? 'there is no such file' : 'is a folder';
-    throw new InputError([{ file: path, what, fix: 'name the script that starts the program, such as ./server.ts' }]);
+    const fix = 'name the script that starts the program, such as ./server.ts, or ./package.json for npm start';
+    throw new InputError([{ file: path, what, fix }]);
   }
   const script = resolve(path);
   const { codeHash: hash, name, ...built } = buildImage(realpathSync(path), nodeSettingsOf(settings));

@@ -100,7 +100,10 @@ const workload: Schema = {
   properties: {
     ...(programSchema.properties as object),
     go: textSchema('A Go program: the folder of its main package, or a `.wasm` file from Troupe.', './cmd/manager'),
-    node: textSchema('A Node.js program: the script that starts it, in JavaScript or TypeScript.', './server.ts'),
+    node: textSchema(
+      'A Node.js program: its script in JavaScript or TypeScript, or its `package.json` for `npm start`.',
+      './server.ts',
+    ),
     linux: textSchema(
       "The source of the real image, whose programs run: `docker`, an archive, a root folder, or `/` for this machine's.",
       'docker',

@@ -233,18 +233,17 @@ test('a command runs as it is written, so Node.js itself strips the types', () =
   expect(run(files, { command: ['node', 'main.ts'] }).log.join()).toContain("does not provide an export named 'Order'");
 });
 
-test('npm start runs the start script, with the tool that it names', () => {
+test('a package.json runs its start script, with the tool that it names', () => {
   const manifest = { scripts: { start: 'STAGE=one tool --flag' }, devDependencies: { runner: '1' } };
   const folder = project({
-    'main.js': '',
     'package.json': JSON.stringify(manifest),
     'node_modules/runner/package.json': '{ "bin": { "tool": "cli.js" } }',
     'node_modules/runner/cli.js': '#!/usr/bin/env node\nconsole.log(process.env.STAGE, process.argv[2]);',
   });
   chmodSync(join(folder, 'node_modules/runner/cli.js'), 0o755);
-  const pods = new NodePods(join(folder, 'main.js'));
+  const pods = new NodePods(join(folder, 'package.json'));
   onTestFinished(() => pods.release());
-  const { code, log } = pods.run([], { command: ['npm', 'start'] });
+  const { code, log } = pods.run([], { command: undefined });
   expect([code, log.at(-1), pods.omissions]).toEqual([0, 'one --flag', []]);
 });
 
@@ -279,6 +278,12 @@ test.each<[string, Files, object[], number]>([
   const files = { 'main.js': "console.log(require('fs').existsSync('.env'))", '.env': 'A=1\nB=2', ...others };
   const { log, omissions } = run(files, { env });
   expect([log, omissions.length]).toEqual([['false'], count]);
+});
+
+test('a program may look for .git, but not read it unnoticed', () => {
+  const ask = (path: string) => run({ 'main.js': `console.log(require('fs').existsSync('${path}'))`, '.git/HEAD': '' });
+  expect(ask('.git')).toMatchObject({ log: ['true'], omissions: [] });
+  expect(ask('.git/HEAD')).toMatchObject({ log: ['false'], omissions: [expect.stringContaining('/app/.git')] });
 });
 
 test('a link that leads out of the folder is named, and followed once it is included', () => {

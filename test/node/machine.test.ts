@@ -66,6 +66,11 @@ test('child processes, worker threads, a cluster, SQLite and a native add-on wor
   expect([pods.resultOf(['machine', 'parts']), pods.omissions]).toEqual([parts, []]);
 });
 
+test('it sees the cores of its node, and the memory that it has touched', () => {
+  const script = '[os.cpus().length, (Buffer.alloc(1e8, 1), Math.floor(process.memoryUsage.rss() / 1e8))].join()';
+  expect(pods.run(['-p', script]).log).toEqual(['4,1']);
+});
+
 test('fs.watch hears of the files that a child writes', () => {
   expect(pods.resultOf(['machine', 'watches'])).toEqual(['rename', 'made']);
 });

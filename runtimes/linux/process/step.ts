@@ -8,7 +8,7 @@ import { readinessOf, unreadBytesOf } from '../../../kernel/open-files.ts';
 import { usualPipeBytes } from '../../../kernel/pipes.ts';
 import { ContainerKernel } from '../../../kernel/processes/container-kernel.ts';
 import { endProcess } from '../../../kernel/processes/life-cycle.ts';
-import type { Process, Thread } from '../../../kernel/processes/process-table.ts';
+import { type Process, type Thread, unmeasuredWorkMax } from '../../../kernel/processes/process-table.ts';
 import { runThreads, type Supervisor } from '../../../kernel/processes/scheduler.ts';
 import { sendSignal } from '../../../kernel/processes/signals.ts';
 import { nameOfSignal, origins, parseSignal, type SignalInfo, signals } from '../../../kernel/signal-queues.ts';
@@ -30,8 +30,8 @@ import { type Command, isOfMainCommand, type LinuxProcess, type LinuxState, main
 
 /** In a live cluster, a thread that computes for long lets everything else go on for this long after each tick. */
 const busyPauseMs = 50;
-/** The node hears of the memory after so many calls and mapped pages, but not too often, and in any case now and then. */
-const measuring = { work: 1000, afterMsMin: 100, afterMsMax: 30_000 } as const;
+/** The node hears of the memory once its figure is outdated, but not too often, and in any case now and then. */
+const measuring = { afterMsMin: 100, afterMsMax: 30_000 } as const;
 /** As `dirty_writeback_centisecs`. */
 const writeBackMs = 5000;
 const crashSignals: readonly number[] = [
@@ -252,7 +252,7 @@ export class LinuxStep implements Supervisor {
     const nowMs = this.#kernel.host.monotonic();
     if (
       nowMs - state.measuredMs <
-      (table.unmeasuredWork < measuring.work ? measuring.afterMsMax : measuring.afterMsMin)
+      (table.unmeasuredWork < unmeasuredWorkMax ? measuring.afterMsMax : measuring.afterMsMin)
     )
       return;
     table.unmeasuredWork = 0;

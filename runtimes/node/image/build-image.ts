@@ -37,13 +37,14 @@ const layerBytesMax = 4 * 2 ** 30;
 /** As in the official images, the arguments can be a command or a script. All others are for the program's script. */
 function entrypointOf(entry: string, isTyped: boolean): string {
   const node = isTyped ? `node --require=${typeScriptModule}` : 'node';
+  const start = basename(entry) === 'package.json' ? 'npm start --' : `${node} ${shellQuote(entry)}`;
   return `#!/bin/sh
 case "\${1##*/}" in
   node | nodejs | npm | npx | pnpm | yarn | tsx | ts-node | sh | bash | tini* | dumb-init | catatonit) exec "$@" ;;
   -*) ;;
   *.[jt]s | *.[cm][jt]s | *.[jt]sx) exec ${node} "$@" ;;
 esac
-exec ${node} ${shellQuote(entry)} "$@"
+exec ${start} "$@"
 `;
 }
 

@@ -154,6 +154,8 @@ class LayoutMaker {
   /** What Docker leaves out too is missing in production as well. */
   #leaveOut(path: string, at: string): void {
     if (this.#private.isLeftOutByDocker(path) && !this.#included.includes(at)) return;
+    // Tools look for this folder only to find the root of a project.
+    if (basename(path) === '.git') this.own.set(at, plainFolder);
     const hasVariables = /^\.env($|\.)|\.env$/.test(basename(path)) && isFile(path);
     if (!isReadable(path)) this.leftOut.set(at, {});
     else

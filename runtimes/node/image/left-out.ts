@@ -38,5 +38,8 @@ export function describeMissing(
   if (variables?.every((name) => Object.hasOwn(env, name))) return undefined;
   if (include === undefined) return { subject, text: `${subject}, which is left out since Troupe cannot read it` };
   const line = `include: [${/^[\w.][\w./-]*$/.test(include) ? include : JSON.stringify(include)}]`;
-  return { subject, text: `${isLink ? 'the link ' : ''}${subject}, which is left out of the image unless its workload has \`${line}\`` };
+  return {
+    subject,
+    text: `${isLink ? 'the link ' : ''}${subject}, which is left out of the image unless its workload has \`${line}\``,
+  };
 }

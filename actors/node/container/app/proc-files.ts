@@ -142,6 +142,14 @@ const nodeFiles: Readonly<Record<string, KernelFile>> = {
     };
     return Object.entries(sizes).map(([name, bytes]) => `${name}:${inKilobytes(bytes, 23 - name.length)}`);
   },
+  stat: ({ kernel: { self }, cores }) => {
+    // In ticks of 10 ms. All cores are equally busy.
+    const busy = Math.floor((self.state.counters?.nodeCpu.usedMs ?? 0) / cores / 10);
+    const idle = Math.max(0, Math.floor(self.monotonic() / 10) - busy);
+    const times = (count: number) => `${count * busy} 0 0 ${count * idle} 0 0 0 0 0 0`;
+    const ofCores = Array.from({ length: cores }, (_, i) => `cpu${i} ${times(1)}`);
+    return [`cpu  ${times(cores)}`, ...ofCores, `btime ${Math.round((self.now() - self.monotonic()) / 1000)}`];
+  },
   uptime: ({ kernel: { self }, cores }) => {
     const idleMs = self.monotonic() * cores - (self.state.counters?.nodeCpu.usedMs ?? 0);
     return `${(self.monotonic() / 1000).toFixed(2)} ${(idleMs / 1000).toFixed(2)}`;

@@ -55,7 +55,10 @@ const argumentPlaces = placesOf('rdi rsi rdx r10 r8 r9');
 export function callOf(memory: ProcessMemory, registers: Int32Array): PendingCall | undefined {
   const next = getWord(registers, places.rip);
   if (getWord(registers, places.rcx) !== next && memory.peek(next - 2, 2).toString('hex') !== '0f05') return undefined;
-  return { number: getWord(registers, places.call), args: argumentPlaces.map((place) => getArgument(registers, place)) };
+  return {
+    number: getWord(registers, places.call),
+    args: argumentPlaces.map((place) => getArgument(registers, place)),
+  };
 }
 
 export function repeatCall(registers: Int32Array): void {

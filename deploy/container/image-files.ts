@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { parseLibraries } from '../../runtimes/linux/images/libraries.ts';
 
 /** A file, link or folder of an image. `path` is relative to the image's root, without a leading slash. */
 export type ImageFile =
@@ -84,8 +85,7 @@ function librariesOf(source: string): ImageFile[] {
  * are found by name go beside libc, where the loader always looks.
  */
 export function placeLibraries(listing: string): { from: string; to: string }[] {
-  const lines = listing.split('\n').map((line) => /^(?:(\S+) => )?(\/\S+) \(0x/.exec(line.trim()));
-  const found = lines.flatMap((match) => (match === null ? [] : { name: match[1], from: match[2] as string }));
-  const libc = found.find(({ name }) => name?.startsWith('libc.'))?.from;
-  return found.map(({ name, from }) => ({ from, to: name && libc ? join(dirname(libc), name) : from }));
+  const found = parseLibraries(listing);
+  const libc = found.find(({ name }) => name?.startsWith('libc.'))?.file;
+  return found.map(({ name, file: from }) => ({ from, to: name && libc ? join(dirname(libc), name) : from }));
 }

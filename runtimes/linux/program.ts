@@ -30,7 +30,8 @@ export function linuxProgram(name: string, open: () => LinuxImage): BuiltInProgr
     process.takeOverLog();
     reportOmission(process.actor, { name: process.workload.node === undefined ? 'linux' : 'node', subject: name });
     silenceStops();
-    commands.addCommand(process, mainArgv(process), stdin, tty);
+    const argv = mainArgv(process);
+    commands.addCommand(process, open().resolveCommand?.(argv) ?? argv, stdin, tty);
   };
   const runtime: Runtime<LinuxState> = {
     sleepMsMin: 0.001,

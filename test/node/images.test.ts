@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { contentOf, findLayer, type Layer } from '../../runtimes/linux/images/layer-cache.ts';
 import { findStoredImage } from '../../runtimes/linux/images/stored-image.ts';
 import type { NodeSettings } from '../../runtimes/modules/addon-module.ts';
-import { changedFiles, readNodeModule } from '../../runtimes/node/modules.ts';
+import { changedFiles, describeDifferences, nodeAddonOf, readNodeModule } from '../../runtimes/node/modules.ts';
 import { NodePods } from './pods.ts';
 
 type Files = Readonly<Record<string, string | { readonly link: string }>>;
@@ -222,6 +222,23 @@ test('an edit of an ignore file above the package makes another image', () => {
 test('a run names the ignored module that its program imports, and the line that includes it', () => {
   const { code, omissions } = run({ 'main.ts': "import './keys.ts';", 'keys.ts': '', '.gitignore': 'keys.ts' });
   expect([code, omissions.join()]).toEqual([1, expect.stringContaining('`include: [keys.ts]`')]);
+});
+
+test.each([
+  [['--port', '1'], 'main --port,1'],
+  [['--config=other.js'], 'main --config=other.js'],
+  [['other.js', 'one'], 'other one'],
+  [['sh', '-c', 'echo shell'], 'shell'],
+])('without a command, the arguments %j print "%s"', (args, line) => {
+  const script = (name: string) => `console.log('${name}', process.argv.slice(2).join())`;
+  expect(run({ 'main.js': script('main'), 'other.js': script('other') }, { args }).log).toEqual([line]);
+});
+
+test('a program that was recorded on the imitated bindings runs from its present files, with a note', () => {
+  const { node, ...module } = readNodeModule(join(project({ 'main.js': '' }), 'main.js'));
+  const old = { ...module, hash: 'old', node: { script: module.file, image: '0a1b', files: {}, version: 'v26.0.0' } };
+  expect(describeDifferences(old)).toEqual([expect.stringContaining('the run may differ')]);
+  expect(nodeAddonOf(old).programs).toHaveLength(1);
 });
 
 test('a command runs as it is written, so Node.js itself strips the types', () => {

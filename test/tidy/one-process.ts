@@ -19,12 +19,14 @@ function refuse(owner: object, ...names: string[]): void {
 refuse(Server.prototype, 'listen');
 refuse(Socket.prototype, 'connect');
 refuse(childProcess.ChildProcess.prototype, 'spawn');
-// The image of a Node.js program asks git what it ignores, and ldd for the libraries of Node.js.
+// The image of a Node.js program asks git what it ignores, and the loader for the libraries of Node.js.
 const { spawnSync } = childProcess;
 refuse(childProcess, 'spawnSync', 'execSync', 'execFileSync');
 const { spawnSync: refusedSpawnSync } = childProcess;
 Reflect.set(childProcess, 'spawnSync', (...args: Parameters<typeof spawnSync>) =>
-  (args[0] === 'ldd' || (args[0] === 'git' && /exclude/.test(`${args[1]}`)) ? spawnSync : refusedSpawnSync)(...args),
+  (`${args[1]}`.startsWith('--list,') || (args[0] === 'git' && /exclude/.test(`${args[1]}`))
+    ? spawnSync
+    : refusedSpawnSync)(...args),
 );
 syncBuiltinESMExports();
 

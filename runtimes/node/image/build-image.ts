@@ -4,10 +4,9 @@ import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import { secretKinds } from '../../../engine/disk/output-kinds.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
-import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { chunksOfFile, digestOfBytes } from '../../linux/images/chunks.ts';
 import { storeImage } from '../../linux/images/stored-image.ts';
-import { languageDefaults, type NodeImage, type NodeSettings } from '../../modules/addon-module.ts';
+import type { NodeImage, NodeSettings } from '../../modules/addon-module.ts';
 import { hashOfContent } from '../../modules/program-cache.ts';
 import { scriptFile } from '../../preload/scripts.ts';
 import { codePattern, ImportResolver, isFile, typeScriptPattern } from './imports.ts';
@@ -33,20 +32,6 @@ interface HashedLayer {
 }
 
 const layerBytesMax = 4 * 2 ** 30;
-
-/** As in the official images, the arguments can be a command or a script. All others are for the program's script. */
-function entrypointOf(entry: string, isTyped: boolean): string {
-  const node = isTyped ? `node --require=${typeScriptModule}` : 'node';
-  const start = basename(entry) === 'package.json' ? 'npm start --' : `${node} ${shellQuote(entry)}`;
-  return `#!/bin/sh
-case "\${1##*/}" in
-  node | nodejs | npm | npx | pnpm | yarn | tsx | ts-node | sh | bash | tini* | dumb-init | catatonit) exec "$@" ;;
-  -*) ;;
-  *.[jt]s | *.[cm][jt]s | *.[jt]sx) exec ${node} "$@" ;;
-esac
-exec ${start} "$@"
-`;
-}
 
 /** Returns the real files among some contents, by their paths in the container. */
 function copiesIn(contents: Contents): [path: string, file: string][] {
@@ -86,15 +71,13 @@ function isSecret(file: string): boolean {
 
 /** Returns the user's layer, and the traces, backups and kubeconfigs that it lacks. */
 function ownLayer(script: string, layout: Layout, compiler: Compiler | undefined) {
-  const { entry, own, included } = layout;
+  const { own, included } = layout;
   const typed = copiesIn(own).filter(([path]) => compiler !== undefined && typeScriptPattern.test(path));
   const settings = [...new Set(typed.map(([, file]) => JSON.stringify(compiler?.settingsOf(file))))];
-  return makeOnce([entry, stateOf(own), included, settings], () => {
+  return makeOnce([stateOf(own), included, compiler && settings], () => {
     checkSize(script, own);
     const secrets = copiesIn(own).flatMap(([path, file]) => (!included.includes(path) && isSecret(file) ? path : []));
     const contents: Contents = new Map([...own].filter(([path]) => !secrets.includes(path)));
-    const text = entrypointOf(entry, compiler !== undefined);
-    contents.set(`/usr/local/bin/${languageDefaults.node.entrypoint[0]}`, { text, isExecutable: true });
     for (const [path, file] of typed)
       contents.set(`${compiledFolder}${path}`, { text: JSON.stringify(compiler?.compile(file)) });
     if (compiler !== undefined) {
@@ -156,6 +139,8 @@ function assemble(script: string, { include = [], execPath }: NodeSettings): Bui
   const stored: Omit<StoredProgram, 'digest'> = {
     layers: [...system, packages.digest, own.digest],
     config: { WorkingDir: layout.directory },
+    entry: layout.entry,
+    isTyped,
     leftOut: Object.fromEntries([...layout.leftOut, ...secrets]),
   };
   const image = digestOfBytes(JSON.stringify(stored));

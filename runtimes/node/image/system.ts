@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { InputError } from '../../../protocol/text/input-error.ts';
+import { librariesOf } from '../../linux/images/libraries.ts';
 import { languageDefaults } from '../../modules/addon-module.ts';
 import { isFile } from './imports.ts';
 import { addTree, type Contents, makeLayer, makeOnce, plainFolder, versionOf } from './layers.ts';
@@ -49,17 +50,10 @@ function findCommands(names: readonly string[], folders: readonly string[]): Map
   return new Map(found.flatMap(([name, file]) => (file === undefined ? [] : [[name, realpathSync(file)]])));
 }
 
-/** Adds the loader and the libraries of some programs. In the image, all libraries are in one folder. @throws InputError */
+/** Adds the loader and the libraries of some programs. In the image, all libraries are in one folder. */
 function addLibraries(contents: Contents, programs: readonly string[]): void {
-  const { stdout, error } = spawnSync('ldd', programs, { encoding: 'utf8' });
-  if (error !== undefined) {
-    const what = 'cannot be run, so it is not known which libraries Node.js needs';
-    throw new InputError([{ file: 'ldd', what, fix: "install your C library's tools, such as Debian's libc-bin" }]);
-  }
-  for (const [, name, file = ''] of stdout.matchAll(/^\s+(?:(\S+) => )?(\/.+) \(0x\w+\)$/gm)) {
-    contents.set(name === undefined || name.includes('/') ? (name ?? file) : `${libraryFolder}/${name}`, {
-      copyOf: file,
-    });
+  for (const { name, file } of programs.flatMap(librariesOf)) {
+    contents.set(name === undefined ? file : `${libraryFolder}/${name}`, { copyOf: file });
     if (name !== 'libc.so.6') continue;
     for (const [late, copyOf] of findCommands(lateLibraries, [dirname(file)]))
       contents.set(`${libraryFolder}/${late}`, { copyOf });
@@ -77,7 +71,7 @@ export function systemLayer(): string {
       contents.set(`${commandFolder}/${name}`, { target: basename(file) });
       contents.set(`${commandFolder}/${basename(file)}`, { copyOf: file });
     }
-    addLibraries(contents, [...found.values()]);
+    addLibraries(contents, [...new Set(found.values())]);
     for (const path of dataFiles.filter(isFile)) contents.set(path, { copyOf: path });
     if (existsSync(timeZones)) addTree(contents, timeZones, timeZones);
     return { digest: makeLayer(contents).digest };
@@ -111,9 +105,9 @@ export function nodeLayer(node: string): { readonly digest: string; readonly ver
 /** @throws InputError */
 function versionOfNode(file: string): string {
   if (file === process.execPath) return process.version;
-  const { stdout } = spawnSync(file, ['--print', 'JSON.stringify([process.version, process.execPath])'], { env: {} });
-  const [, version, path] = /^\["(v[\d.]+)[^"]*",(".*")\]$/m.exec(`${stdout}`) ?? [];
-  if (version !== undefined && path === JSON.stringify(file)) return version;
+  const { stdout } = spawnSync(file, ['--print', 'process.version + "\\n" + process.execPath'], { env: {} });
+  const [version, path] = `${stdout}`.startsWith('v') ? `${stdout}`.split('\n') : [];
+  if (version !== undefined && path === file) return version;
   const what = version === undefined ? 'is no Node.js that runs on this machine' : 'only starts another program';
   throw new InputError([{ file, what, fix: 'in "execPath", name the file that `node -p process.execPath` prints' }]);
 }

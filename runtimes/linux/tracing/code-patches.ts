@@ -17,15 +17,12 @@ const sectionHeaderBytes = 64;
 /** SHF_EXECINSTR */
 const hasInstructions = 4;
 
-/** A smaller file is searched faster than a record is written. */
-const recordedBytesMin = 2 ** 20;
 const known = new Map<string, readonly Patch[]>();
 
-/** Returns the patches of a file that does not change. For a large one, such as `node`, the cache keeps them. */
+/** Returns the patches of a file that does not change. The cache keeps them, since the search takes a second for `node`. */
 export function patchesOfImageFile(path: string, architecture: Architecture): readonly Patch[] {
   return known.getOrInsertComputed(path, () => {
     const { size, ino, ctimeMs } = statSync(path);
-    if (size < recordedBytesMin) return findPatches(path, architecture);
     const record = `${hashOfContent(`${currentFingerprint('actors')} ${path} ${size} ${ino} ${ctimeMs}`)}.patches`;
     const recorded = linuxCache.read<[offset: number, word: string][]>(record);
     if (recorded !== undefined) return recorded.map(([offset, word]) => ({ offset, word: Buffer.from(word, 'hex') }));

@@ -1,5 +1,6 @@
 /** Starts a Node.js program once, alone in a cluster, to see what it opens, what it calls, and whether it keeps running. */
 
+import { clusterFirstDns } from '../../actors/network/resolver/pod-dns.ts';
 import { readableLine } from '../../actors/node/container/app/request-line.ts';
 import type { AppContainerState } from '../../actors/node/container/app/state.ts';
 import type { NameRefused } from '../../protocol/messages/network.ts';
@@ -49,6 +50,7 @@ export function startOnce(script: string, words: readonly string[], env: Variabl
     ],
     end: `${watchedMinutes}m`,
   };
+  const askedNames = new Set<string>();
   const unknownNames = new Set<string>();
   let state: AppContainerState | undefined;
   const reports = { line: reportMark };
@@ -57,7 +59,10 @@ export function startOnce(script: string, words: readonly string[], env: Variabl
       delivered(message, receiver) {
         if (!receiver.endsWith('.container.main')) return;
         state ??= engine.selfOf(receiver).state as AppContainerState;
-        if (message.type === 'name.refused') unknownNames.add((message as NameRefused).body.name);
+        if (message.type !== 'name.refused' && message.type !== 'name.resolved') return;
+        const { name } = (message as NameRefused).body;
+        askedNames.add(name);
+        if (message.type === 'name.refused') unknownNames.add(name);
       },
     }),
     // The log of a program that prints much is soon rotated.
@@ -71,11 +76,17 @@ export function startOnce(script: string, words: readonly string[], env: Variabl
   const lastLines = lines.filter((text) => !text.includes(reportMark) && !/^\s*(at |$)/.test(text)).slice(-linesMax);
   return {
     ...report,
-    unknownNames: [...unknownNames],
+    unknownNames: [...unknownNames].filter((name) => !isFromSearchList(name, askedNames)),
     exitCode: state?.ended?.exitCode,
     lastLines,
     isRetrying: hasRepeatedError(lines),
   };
+}
+
+/** A resolver tries a name with each domain of its search list before it tries the name itself. */
+function isFromSearchList(name: string, asked: ReadonlySet<string>): boolean {
+  const { searches } = clusterFirstDns('default');
+  return searches.some((domain) => name.endsWith(`.${domain}`) && asked.has(name.slice(0, -domain.length - 1)));
 }
 
 const errorPattern =

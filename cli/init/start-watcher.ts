@@ -29,7 +29,8 @@ export const reportMark = 'troupe init has seen: ';
 export const watcherSource = `
 const { subscribe, tracingChannel } = require('node:diagnostics_channel');
 const { errorMonitor } = require('node:events');
-const { writeSync } = require('node:fs');
+const { readdirSync, readFileSync, renameSync, writeFileSync, writeSync } = require('node:fs');
+const { threadId } = require('node:worker_threads');
 const [http, https, net, tls] = ['http', 'https', 'net', 'tls'].map((name) => require('node:' + name));
 const { setTimeout } = require('node:timers');
 const { connect } = net.Socket.prototype;
@@ -42,11 +43,22 @@ const wanted = new WeakMap();
 let reported = '';
 let isOwnCall = false;
 
+// Children and worker threads load this too. Each keeps its part in a file, and reports those of all.
 function report(part = {}, fields = {}) {
   Object.assign(part, fields);
   const text = JSON.stringify(seen);
-  if (text !== reported) writeSync(2, ${JSON.stringify(reportMark)} + text + '\\n');
+  if (text === reported) return;
   reported = text;
+  const file = '/dev/shm/troupe-' + process.pid + '-' + threadId;
+  writeFileSync(file, text);
+  renameSync(file, file + '.seen');
+  const all = { ports: [], peers: {} };
+  for (const name of readdirSync('/dev/shm').filter((one) => one.endsWith('.seen'))) {
+    const { ports, peers } = JSON.parse(readFileSync('/dev/shm/' + name, 'utf8'));
+    all.ports.push(...ports.filter(({ port }) => !all.ports.some((one) => one.port === port)));
+    Object.assign(all.peers, peers);
+  }
+  writeSync(2, ${JSON.stringify(reportMark)} + JSON.stringify(all) + '\\n');
 }
 const later = (ms, task) => setTimeout(task, ms).unref();
 function own(call) {

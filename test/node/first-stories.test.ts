@@ -15,6 +15,7 @@ const output = captureOutput();
 const seeds = Array.from({ length: Number(process.env.TROUPE_TEST_SEEDS ?? 1) }, (_, i) => i + 1);
 const kinds = Object.keys(serviceKinds) as (keyof typeof serviceKinds)[];
 
+const server = 'http.createServer((_, response) => response.end()).listen(3000);';
 const run = (folder: string) => runTroupe(['run', join(folder, 'story.yaml'), '--quiet']);
 
 test.each(kinds.flatMap((kind) => seeds.map((seed) => [kind, seed] as const)))('%s, seed %i', async (kind, seed) => {
@@ -41,6 +42,21 @@ test.each([
   expect(output.out).toContain('could not reach localhost:5432');
   expect(await run(folder)).toBe(1);
   expect(output.out).toContain(seen);
+});
+
+test.each([
+  [
+    'a worker thread',
+    `${server} new Worker("fetch('https://metrics.example.com/')", { eval: true });`,
+    'could not reach metrics.example.com:443 (outside the cluster):',
+  ],
+  ['a cluster', `if (cluster.isPrimary) [1, 2].forEach(() => cluster.fork()); else ${server}`, 'wrote'],
+])('the port of a server with %s is found', async (_, source, printed) => {
+  const folder = packageWith(`import cluster from 'node:cluster'; import http from 'node:http';
+    import { Worker } from 'node:worker_threads'; ${source}`);
+  expect(await runTroupe(['init', folder]), output.err).toBe(0);
+  expect(output.out).toContain(printed);
+  expect(readFileSync(join(folder, 'manifests.yaml'), 'utf8')).toContain('ports: [{ containerPort: 3000 }]');
 });
 
 test("the program gets today's date and all settings of its start script, and those of a file stay private", async () => {

@@ -40,6 +40,7 @@ const ownWriters: Readonly<Record<string, readonly string[]>> = {
     'lab/runs/workers/',
   ],
   "Go's counters, which are named by their hashes": ['lab/controller/processes/go-coverage.ts'],
+  'what runs in a simulated container': ['cli/init/start-watcher.ts'],
   "what wraps Node's functions, and calls none": ['cluster/addons/guards/escapes.ts'],
   'tools of this repository': ['bench/', 'protocol/kubernetes/schema/generate/'],
 };

@@ -11,8 +11,7 @@ import { serveAdapter } from './adapter/serve-adapter.ts';
 import { type TlsHandle, watchCertificate } from './certificates.ts';
 import { describeUncaught } from './exceptions.ts';
 import { adapterPreloadPath, type CallOf, type ProgramReports, timerReporter } from './reports.ts';
-import { ActorWatcher } from './statecharts/actor-watcher.ts';
-import { onXState } from './statecharts/xstate-modules.ts';
+import { type ActorPrototype, ActorWatcher } from './statecharts/actor-watcher.ts';
 
 /** A program may replace these. */
 const { stringify } = JSON;
@@ -75,34 +74,47 @@ function beforeEachWait(handle: () => void): void {
   runLater(handle);
 }
 
-function watchStatecharts(): void {
-  let watcher: ActorWatcher | undefined;
-  onXState(Module, (actors) => {
-    if (watcher === undefined) beforeEachWait(() => watcher?.reportChanges());
-    watcher ??= new ActorWatcher({
-      contexts: (changes) => tell('contexts', changes),
-      step: (step) => tell('statechart', step),
-    });
-    watcher.watch(actors);
+let watcher: ActorWatcher | undefined;
+
+function watchStatecharts(actors: ActorPrototype): void {
+  if (watcher === undefined) beforeEachWait(() => watcher?.reportChanges());
+  watcher ??= new ActorWatcher({
+    contexts: (changes) => tell('contexts', changes),
+    step: (step) => tell('statechart', step),
   });
+  watcher.watch(actors);
 }
 
-/** Calls a function with what the main script exports, once that has run. */
-function afterMainScript(handle: (exported: unknown) => void): void {
+/** A forked child may export the same names for its parent. */
+let mayBeAdapter = isMainThread && process.send === undefined;
+
+function serveMainScript(exported: unknown): void {
+  if (mayBeAdapter) serveAdapter(exported, __filename === adapterPreloadPath, rejectAdapter);
+  mayBeAdapter = false;
+}
+
+/** All builds of XState for Node, its ES module too, come down to CommonJS files. One of them exports `Actor`. */
+function watchCommonJs(): void {
+  const prototype = Module.prototype as Module & { load(file: string): void };
+  const { load } = prototype;
+  prototype.load = function (file) {
+    load.call(this, file);
+    if (this === process.mainModule) serveMainScript(this.exports);
+    else if (file.includes('/xstate/dist/') && this.exports?.Actor) watchStatecharts(this.exports.Actor.prototype);
+  };
+}
+
+/** The main script is the only module that is imported without a parent. */
+function watchMainImport(): void {
   const imports = channel('tracing:module.import:start');
   const onImport = (message: unknown) => {
     const { parentURL, url } = message as { parentURL?: string; url: string };
     if (parentURL !== undefined) return;
     imports.unsubscribe(onImport);
     // By then Node.js has begun to run it. It also reports if that fails.
-    runLater(() => import(url).then(handle, () => {}));
+    runLater(() => import(url).then(serveMainScript, () => {}));
   };
   imports.subscribe(onImport);
-  process.nextTick(() => {
-    if (!process.mainModule?.loaded) return;
-    imports.unsubscribe(onImport);
-    handle(process.mainModule.exports);
-  });
 }
 
 /** A mistake in an adapter is no failure of its server. */
@@ -117,7 +129,5 @@ process.execArgv = process.execArgv.filter((argument) => !argument.endsWith(__fi
 // The exception of a worker is an event for its parent.
 if (isMainThread) watchExceptions();
 watchResources();
-watchStatecharts();
-// A forked child may export the same names for its parent.
-if (isMainThread && process.send === undefined)
-  afterMainScript((exported) => serveAdapter(exported, __filename === adapterPreloadPath, rejectAdapter));
+watchCommonJs();
+if (mayBeAdapter) watchMainImport();

@@ -234,6 +234,17 @@ test.each([
   expect(run({ 'main.js': script('main'), 'other.js': script('other') }, { args }).log).toEqual([line]);
 });
 
+test.each([
+  ['main.cjs', 'module.exports =', []],
+  ['main.js', 'export default', []],
+  ['main.ts', 'export default', []],
+  ['main.cjs', 'module.exports =', [{ name: 'NODE_OPTIONS', value: '--import=node:os' }]],
+])('an adapter in %s with "%s" is served, with the variables %j', (name, exported, env) => {
+  const ask = "fetch('http://127.0.0.1:7070/').then((one) => one.text()).then(console.log).then(process.exit)";
+  const source = `${exported} { write() {}, read() {} };\nsetTimeout(() => ${ask}, 100);`;
+  expect(run({ [name]: source }, { env })).toMatchObject({ code: 0, log: ['write', 'read', ''] });
+});
+
 test('a program that was recorded on the imitated bindings runs from its present files, with a note', () => {
   const { node, ...module } = readNodeModule(join(project({ 'main.js': '' }), 'main.js'));
   const old = { ...module, hash: 'old', node: { script: module.file, image: '0a1b', files: {}, version: 'v26.0.0' } };

@@ -23,7 +23,7 @@ export interface RunRecording {
 }
 
 /** What a recording is told at its beginning. */
-export type RecordedSetUp = Omit<RunHeader, 'level' | 'source' | 'code' | 'limitsAllStates'>;
+export type RecordedSetUp = Omit<RunHeader, 'level' | 'source' | 'code' | 'limitsAllStates' | 'hasOutputNotes'>;
 
 /** Small blocks: a killed process loses the block that was not full, and inputs alone take long to fill one. */
 const inputBlocks = { bytesMax: 64 * 1024, recordsMax: 16 };
@@ -46,7 +46,14 @@ export class RunRecorder implements RunRecording {
     this.#onFailure = onFailure;
     const { epochMs, version } = header;
     const { fingerprint } = currentCode(version);
-    this.#file = new TraceFile(path, { ...header, level, source: 'run', code: fingerprint, limitsAllStates: true });
+    this.#file = new TraceFile(path, {
+      ...header,
+      level,
+      source: 'run',
+      code: fingerprint,
+      limitsAllStates: true,
+      hasOutputNotes: true,
+    });
     const clock = { host: '', baseMs: epochMs, offsetMs: 0 };
     const limits = level === 'inputs' ? inputBlocks : fileBlocks;
     this.#trace = new TraceRecorder(level, clock, (block) => this.#write(() => this.#file.add(block)), limits);

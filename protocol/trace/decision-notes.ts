@@ -6,6 +6,7 @@
 import type { Self } from '../actor.ts';
 import type { KubernetesObject } from '../objects.ts';
 import type { CauseCode } from '../reasons/cause.ts';
+import { outputNote } from './output-notes.ts';
 import { isRequestNote } from './request-notes.ts';
 
 /** The text of these lines. */
@@ -52,5 +53,5 @@ export function noteDecision(
 
 /** Returns whether a log line is only for readers of traces. */
 export function isTraceNote(text: string): boolean {
-  return text === decisionNote || isRequestNote(text);
+  return text === decisionNote || text === outputNote || isRequestNote(text);
 }

@@ -37,8 +37,10 @@ export interface Call extends Entry, ConnectionEnds {
   readonly arrivedMs: number | undefined;
   /** Undefined if the server has sent none, or the protocol has none for this request. */
   readonly answer: CallAnswer | undefined;
-  /** Whether the protocol owes an answer. */
+  /** Whether the protocol owes an answer. False also where `isAnswerUnknown`. */
   readonly expectsAnswer: boolean;
+  /** Set if the server may have answered in records that are missing, or in bytes that could not be read. */
+  readonly isAnswerUnknown?: true;
 }
 
 export interface CallAnswer {
@@ -59,8 +61,12 @@ export interface ConnectionChange extends Entry, ConnectionEnds {
   readonly change: 'opened' | 'refused' | 'unreachable' | 'unanswered' | 'closed' | 'reset';
   /** Who has closed or reset it. */
   readonly by?: 'client' | 'server';
-  /** For its end: the ms since it last carried anything. */
+  /** For its end: the ms since the side that has ended it last sent or received anything. */
   readonly idleMs?: number;
+  /** For an attempt to open it: the ms that the client has waited. `atMs` of an unanswered one is its beginning. */
+  readonly waitedMs?: number;
+  /** Why it broke, in the words of its client, such as `unexpected EOF`. */
+  readonly reason?: string;
 }
 
 export type LogEntry = LoggedLine | Call | ConnectionChange;

@@ -1,5 +1,6 @@
 /** Compares the records of a rerun with those of the file that it is played from. */
 
+import { outputNote } from '../../protocol/trace/output-notes.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { lacksCpuNotes } from '../../trace/cpu-notes.ts';
 import { readRecords } from '../../trace/format/block-reader.ts';
@@ -56,9 +57,10 @@ export class RerunComparison {
     this.recorder = new TraceRecorder(level, clock, (block) => this.#compareBlock(block), this.#limits);
     // The run of a release without these notes may still be the same.
     const { logged } = this.recorder;
-    if (logged !== undefined && lacksCpuNotes(header))
+    const lacking = [...(lacksCpuNotes(header) ? ['cpu delayed'] : []), ...(header.hasOutputNotes ? [] : [outputNote])];
+    if (logged !== undefined && lacking.length > 0)
       Object.assign(this.recorder, {
-        logged: (...line: Parameters<typeof logged>) => line[2] === 'cpu delayed' || logged(...line),
+        logged: (...line: Parameters<typeof logged>) => lacking.includes(line[2]) || logged(...line),
       });
   }
 

@@ -5,6 +5,7 @@ import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { FiredTimer, Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { Message } from '../../protocol/message.ts';
+import { outputNote } from '../../protocol/trace/output-notes.ts';
 import { isRequestNote } from '../../protocol/trace/request-notes.ts';
 import { type BlockSink, EventRecorder } from '../event-recorder.ts';
 import { BlockWriter } from '../format/block-writer.ts';
@@ -139,7 +140,7 @@ export class OpenSegment {
       clocksSet: rare(trace.clocksSet),
       reported: rare(trace.reported),
       logged: (...line) => {
-        if (!isRequestNote(line[2])) logged(...line);
+        if (!isRequestNote(line[2]) && line[2] !== outputNote) logged(...line);
       },
       dropped: rare((message, receiver, why, atMs) => {
         keepAlives.delete(message);

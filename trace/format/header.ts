@@ -40,6 +40,8 @@ export interface TraceHeader {
   readonly leavesOutPackets?: boolean;
   /** Whether the states of all actors had a common share of the trace (`keyframes.ts`). A rerun saves them likewise. */
   readonly limitsAllStates?: boolean;
+  /** Whether it has what the commands of containers have printed (`protocol/trace/output-notes.ts`). */
+  readonly hasOutputNotes?: boolean;
   /** Only in the files that a flight recorder keeps. */
   readonly segment?: SegmentDescription;
 }

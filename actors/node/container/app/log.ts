@@ -8,6 +8,7 @@ import type {
   LogWritten,
   OutputWritten,
 } from '../../../../protocol/messages/streaming.ts';
+import { noteOutput } from '../../../../protocol/trace/output-notes.ts';
 import type { HttpRequest } from '../../../programs/program.ts';
 import { composeLog, selectLines } from './log-lines.ts';
 import { bytesOf, type RequestLine, readableLine } from './request-line.ts';
@@ -33,7 +34,10 @@ export function logOutput(self: AppContainerSelf, stream: LogLine['stream'], tex
   state.openLines[stream] = (texts.at(-1) ?? '').length < lineLengthMax ? (texts.pop() ?? '') : '';
   const at = self.now();
   const lines = texts.map((line) => ({ at, stream, text: line }));
-  for (const line of lines) storeLine(self, line);
+  for (const line of lines) {
+    storeLine(self, line);
+    noteOutput(self, { stream, text: line.text });
+  }
   if (lines.length > 0) sendToFollowers(self, lines);
 }
 

@@ -41,6 +41,10 @@ export class ValueWords {
     return this.#cut(value, (text) => (/^[^\s"]\S*$/.test(text) ? escapeUnprintable(text) : quote(text)));
   }
 
+  quoted(value: string): string {
+    return this.#cut(value, quote);
+  }
+
   /** Shows a list. The items that no longer fit are only counted. */
   list<Item>(items: readonly Item[], show: (item: Item) => string, separator = ' '): string {
     const shown: string[] = [];

@@ -31,7 +31,7 @@ export interface DecodedAnswer extends DecodedRequest {
 export interface DecodedCall {
   readonly request?: DecodedRequest;
   answer?: DecodedAnswer | undefined;
-  readonly expectsAnswer: boolean;
+  expectsAnswer: boolean;
 }
 
 export interface DecodedCalls {

@@ -1,0 +1,96 @@
+/** Chooses the few entries of a log that show a failure: one call with all that it led to, and what another log lacks. */
+
+import type { Call, ConnectionChange, LogEntry, LoggedLine } from './entries.ts';
+
+/** An entry, and the number of calls within which it happened. */
+export interface NestedEntry {
+  readonly entry: LogEntry;
+  readonly depth: number;
+}
+
+/** Entries of one kind, in their order. */
+export type AlikeEntries = readonly [LogEntry, ...LogEntry[]];
+
+/** Calls can form a ring. */
+const depthMax = 3;
+/** The most entries that are shown within one call. */
+const innerMax = 5;
+
+/** Returns whether a call has got an error or nothing, or a connection has failed. */
+export function isWrong(entry: LogEntry): entry is Call | ConnectionChange {
+  if (entry.kind === 'line') return false;
+  if (entry.kind === 'connection') return entry.change !== 'opened' && entry.change !== 'closed';
+  const { answer, expectsAnswer } = entry;
+  return answer === undefined ? expectsAnswer : answer.isError || answer.arrivedMs === undefined;
+}
+
+/** Returns the containers and clients that have a part in an entry. */
+export function partiesOf(entry: LogEntry): string[] {
+  return entry.kind === 'line' ? [entry.container] : [entry.client, ...(entry.server ? [entry.server] : [])];
+}
+
+/** A line that is indented, or closes a bracket, goes on with the one before it, as in a stack. */
+export function isContinuation({ text }: LoggedLine): boolean {
+  return /^(\s|[}\])]|$)/.test(text);
+}
+
+/**
+ * Returns a call, and within it what its server did until it answered or until `untilMs`. A server that has several
+ * requests at once may have done that for another.
+ */
+export function unfoldCall(all: readonly LogEntry[], entry: LogEntry, untilMs: number, depth = 0): NestedEntry[] {
+  const own = { entry, depth };
+  if (entry.kind !== 'call') return [own];
+  const toMs = Math.min(untilMs, entry.answer?.sentMs ?? Infinity);
+  const fromMs = entry.arrivedMs ?? Infinity;
+  const isByServer = (one: LogEntry) =>
+    one.kind === 'line' ? one.container === entry.server && !isContinuation(one) : one.client === entry.server;
+  const meanwhile = depth < depthMax ? all.filter((one) => one.atMs >= fromMs && one.atMs <= toMs) : [];
+  const inner = mostTelling(meanwhile.filter((one) => one !== entry && isByServer(one)));
+  // The end of its connection is what became of a call without an answer.
+  const isEnd = (one: LogEntry) => one.kind === 'connection' && one.flow === entry.flow && one.change !== 'opened';
+  const end = entry.answer?.arrivedMs === undefined ? all.find(isEnd) : undefined;
+  return [
+    own,
+    ...inner.flatMap((one) => unfoldCall(all, one, toMs, depth + 1)),
+    ...(end && end.atMs <= untilMs ? [{ entry: end, depth: depth + 1 }] : []),
+  ];
+}
+
+/** Of many entries it keeps the first that went wrong, and the last ones. */
+function mostTelling(entries: readonly LogEntry[]): readonly LogEntry[] {
+  const kept = new Set(entries.filter(isWrong).slice(0, 2));
+  const rest = entries.filter((one) => !isWrong(one) && (one.kind !== 'connection' || one.change !== 'closed'));
+  const last = new Set(rest.slice(kept.size - innerMax));
+  return entries.filter((one) => last.has(one) || (isWrong(one) && kept.has(one)));
+}
+
+/** Returns the last call before a wrong one that its client has made to the same address, and that went well. */
+export function lastGoodCall(all: readonly LogEntry[], wrong: Call | ConnectionChange): Call | undefined {
+  const isToSame = (one: LogEntry): one is Call =>
+    one.kind === 'call' && one.client === wrong.client && one.ip === wrong.ip && one.port === wrong.port;
+  return all.filter(isToSame).findLast((one) => !isWrong(one) && (one.answer?.arrivedMs ?? Infinity) <= wrong.atMs);
+}
+
+/** Returns what entries have in common that say the same, whatever their pods, numbers and IDs. */
+export function kindOf(entry: LogEntry, workloadOf: (address: string) => string): string {
+  const parties = partiesOf(entry).map(workloadOf);
+  if (entry.kind === 'line') return `${parties} | ${withoutValues(entry.text)}`;
+  if (entry.kind === 'connection') return `${parties} ${entry.port} ${entry.change} ${entry.by}`;
+  const { request, answer } = entry;
+  const result = !isWrong(entry) ? 'good' : (answer?.status ?? withoutValues(answer?.text ?? ''));
+  return `${parties} ${entry.port} ${withoutValues(request.split(' ', 1)[0] ?? '')} ${result}`;
+}
+
+function withoutValues(text: string): string {
+  return text.slice(0, 160).replace(/[\w-]+/g, (word) => (/\d/.test(word) ? '#' : word));
+}
+
+/** The words with which programs complain. */
+const complaint = /error|exception|fatal|panic|warn|fail|refus|denied|invalid|time[d ]*out|lost|cannot|could not/i;
+
+/** Returns a lower number for an entry that is likelier to tell what went wrong. */
+export function rankOf(entry: LogEntry): number {
+  if (entry.kind === 'line') return complaint.test(entry.text) ? 0 : 2;
+  return isWrong(entry) ? 1 : 3;
+}

@@ -20,6 +20,7 @@ const trace: CommandTable = {
   record: { summary: 'Records a running cluster on NATS', load: () => import('./trace/record.ts') },
   info: { summary: 'Summarizes a trace', load: () => import('./trace/summary.ts') },
   why: { summary: 'Explains what went wrong in it', load: () => import('./trace/why.ts') },
+  logs: { summary: 'Prints the logs and calls of its containers', load: () => import('./trace/logs.ts') },
   view: { summary: 'Draws its messages in the browser', load: () => import('./trace/view.ts') },
   cat: { summary: 'Lists its messages', load: () => import('./trace/cat.ts') },
   grep: { summary: 'Searches its messages', load: () => import('./trace/grep.ts') },

@@ -20,6 +20,8 @@ const copyFields =
   /^(env|variables|volumes|files|mounts|content|batch|command|args|headers|path|text|output|log|fields|programs|lines|sentences|why)$/;
 
 const masked = '(masked)';
+/** Takes the place of a reference to an object around it, which would lead back to the values. */
+const circular = '(circular)';
 
 /** Learns the values from records, and returns copies without them. */
 export class SecretMask {
@@ -33,6 +35,8 @@ export class SecretMask {
   #objects = new WeakMap<object, unknown>();
   /** The words in the names of pods, nodes and Services. */
   readonly #nameWords = new Set<string>();
+  /** The objects of a saved state can refer to each other. These have been reached, by their place. */
+  #visited: Map<Place, Map<object, unknown>> | undefined;
   #count = 0;
   readonly #isForExport: boolean;
 
@@ -48,8 +52,9 @@ export class SecretMask {
 
   /** Learns from a record, also from one that is not going to be shown. */
   handleRecord(record: TraceRecord): void {
-    if (record.what === 'actor.saved' || record.what === 'actor.spawned' || record.what === 'host.begun')
-      this.hide(record);
+    // The state of a container has only copies, among whole files.
+    const isSaved = record.what === 'actor.saved' && Object(record.state).kind !== 'container';
+    if (isSaved || record.what === 'actor.spawned' || record.what === 'host.begun') this.hide(record);
     const { type = '', body } = messageOf(record) ?? {};
     if (body === undefined) return;
     const { object } = Object(body);
@@ -78,7 +83,10 @@ export class SecretMask {
 
   /** Returns plain data without the values. What has none is returned as it is. */
   hide<Value>(value: Value): Value {
-    return this.#hide(value, 'outside') as Value;
+    this.#visited = Object(value).what === 'actor.saved' ? new Map() : undefined;
+    const hidden = this.#hide(value, 'outside') as Value;
+    this.#visited = undefined;
+    return hidden;
   }
 
   /** Returns a text without the values that are known, and without the passwords of URLs. */
@@ -116,6 +124,13 @@ export class SecretMask {
       return isCopy ? this.hideIn(value) : replaceUrlPasswords(value, masked);
     }
     if (typeof value !== 'object' || value === null) return value;
+    const visited = this.#visited?.getOrInsertComputed(place, () => new Map());
+    if (visited === undefined) return this.#hideObject(value, place);
+    if (!visited.has(value)) visited.set(value, circular).set(value, this.#hideObject(value, place));
+    return visited.get(value);
+  }
+
+  #hideObject(value: object, place: Place): unknown {
     if (value instanceof Uint8Array) {
       const text = new TextDecoder().decode(value);
       return this.hideIn(text) === text ? value : masked;

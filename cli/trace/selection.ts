@@ -62,7 +62,7 @@ export function parseSubject(text: string, { header, names }: Omit<TraceBase, 'b
 }
 
 /** Parses a time after the beginning, or a date with a time. @throws UsageError */
-function parseMoment(option: string, text: string, beginMs: number): number {
+export function parseMoment(option: string, text: string, beginMs: number): number {
   if (!/^\d{4}-/.test(text)) return beginMs + parseDurationOption(option, text);
   const ms = Date.parse(text);
   if (!Number.isNaN(ms)) return ms;

@@ -69,7 +69,7 @@ export class RunLog {
   /** Returns the entries in order of time, and those of one moment in the order in which they happened. */
   entries(): readonly LogEntry[] {
     this.#entries ??= [...this.#lineEntries(), ...this.#changeEntries(), ...this.#callEntries()]
-      .sort((a, b) => a.entry.atMs - b.entry.atMs || a.order - b.order)
+      .sort((a, b) => a.entry.atMs - b.entry.atMs || Number(isEnd(a)) - Number(isEnd(b)) || a.order - b.order)
       .map(({ entry }) => entry);
     return this.#entries;
   }
@@ -99,4 +99,9 @@ function idOf(cause: TraceRecord | undefined, container: string): string | undef
   if (cause?.what === 'timer.fired' && cause.address === container)
     return messageId({ from: container, seq: cause.seq });
   return undefined;
+}
+
+/** A program's output is recorded at the end of its step, though its last words come before its sockets close. */
+function isEnd({ entry }: OrderedEntry): boolean {
+  return entry.kind === 'connection' && entry.idleMs !== undefined;
 }

@@ -18,7 +18,7 @@ export interface LogFacts {
 }
 
 /** The most lines of one kind that a program logs periodically. Older ones are left out. */
-const maxPeriodicLines = 2000;
+export const maxPeriodicLines = 2000;
 
 /** Adds the periodic lines to those that were logged, sorted by time. */
 export function composeLog(facts: LogFacts, lines: readonly LogLine[] = []): readonly LogLine[] {

@@ -51,4 +51,5 @@ test('add-ons can bring words, and do without them', () => {
   ];
   expect(say(own)).toEqual(['pours 2 cups', 'brews', 'hot']);
   expect(say()).toEqual(['sends tea.pour', 'waits for a timer (brew)', 'on']);
+  expect(nameOfState('c.master.pot.0', { lid: 'shut', tea: { on: 'hot' } })).toBe('shut, on › hot');
 });

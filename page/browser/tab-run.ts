@@ -9,6 +9,7 @@ import type { FailuresAnswer } from '../snapshot/recording-requests.ts';
 import type { FromTabWorker, PlayRequest, StoryIntroduction, ToTabWorker, ViewerInput } from '../tab/tab-messages.ts';
 import { MessageSource, type RunListener } from './message-source.ts';
 import { isOutcomeClosed, outcome, showOutcome } from './outcome/run-outcome.ts';
+import { playedStory } from './share/played-story.ts';
 import type { CommandListener, RunningCommand, TerminalSource } from './terminal/terminal-source.ts';
 
 /** Why the last story could not be played; undefined once another one is. */
@@ -100,12 +101,7 @@ export class TabRun extends MessageSource {
         this.#endCommands();
         break;
       case 'outcome':
-        showOutcome(message.outcome);
-        if (message.hasActed && message.outcome.verdicts.some(({ lost }) => lost !== undefined))
-          void this.#explain(message.outcome);
-        // The viewer has watched it play, so its end is news.
-        isOutcomeClosed.value = false;
-        if (!message.hasActed) outcome.value = undefined;
+        this.#show(message.outcome);
         break;
       case 'inputs':
         inputs.value = message.inputs;
@@ -126,6 +122,15 @@ export class TabRun extends MessageSource {
       default:
         this.handle(message);
     }
+  }
+
+  #show(ended: RunOutcome): void {
+    showOutcome(ended);
+    // The viewer has watched it play, so its end is news.
+    isOutcomeClosed.value = false;
+    // A shipped story that only sets a cluster up is a playground, and nobody waits for it to pass.
+    if (ended.passed && playedStory.value?.isShipped && !introduction.value?.hasAction) outcome.value = undefined;
+    else if (ended.verdicts.some(({ lost }) => lost !== undefined)) void this.#explain(ended);
   }
 
   /** Adds why requests have failed. The other answers need more code than a visit should load. */

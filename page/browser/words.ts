@@ -102,7 +102,7 @@ export function isOut(role: string): boolean {
 }
 
 export function leads(role: string): boolean {
-  return role.split(', ').some((state) => state === 'leader' || state === 'leading');
+  return role.split(/, | › /).some((state) => state === 'leader' || state === 'leading');
 }
 
 /** Compares names, numbers in them by value. */

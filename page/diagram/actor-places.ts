@@ -20,6 +20,7 @@ export interface StoredPlaces {
 }
 
 const podUid = /^[^.]+\.node\.[^.]+\.pod\.([^.]+)/;
+const replica = /^[^.]+\.master\.[^.]+\.\d+$/;
 
 /** Learns the places from records. */
 export class ActorPlaces {
@@ -70,6 +71,11 @@ export class ActorPlaces {
   podOf(address: string): PodIdentity | undefined {
     const uid = podUid.exec(address)?.[1];
     return uid === undefined ? undefined : this.#pods.get(uid);
+  }
+
+  /** Returns the replicas of the control plane that run on a machine. */
+  controlPlaneOf(machine: string): string[] {
+    return [...this.#machines].flatMap(([address, own]) => (own === machine && replica.test(address) ? address : []));
   }
 
   /** Puts the UID into an address that has the name of a pod, as `troupe trace cat` prints it. */

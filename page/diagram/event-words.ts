@@ -4,6 +4,7 @@ import { isBetweenOwnActors } from '../../cluster/addons/addon-at.ts';
 import type { StatechartStep } from '../../protocol/program-statecharts.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { decodeDrop } from '../../protocol/trace/drop-reasons.ts';
+import type { RequestNotes } from '../../protocol/trace/request-notes.ts';
 import { phraseOfWait } from '../../protocol/words/actor-words.ts';
 import { isStepMessage, phraseInOwnWords, phraseOfMessage } from '../../protocol/words/message-words.ts';
 import { nameOfTopic } from '../../replay/export/topics.ts';
@@ -63,8 +64,15 @@ function describeAct(
   if (is === 'spawn') return from === to ? 'starts' : 'starts a worker or a process';
   if (is !== 'log') return `${is === 'crash' ? 'crashes' : 'ends'}${topic && `: ${topic}`}`;
   if (evidence?.type === 'statechart.stepped') return describeStep(evidence);
+  if (evidence?.type === 'program.panicked') return `fails: ${evidence.text}`;
+  if (topic === 'request failed') return describeFailedTry(fields as RequestNotes[typeof topic]);
   const { term } = Object(fields);
   return `logs "${topic}"${term === undefined ? '' : ` in term ${term}`}`;
+}
+
+function describeFailedTry({ line, host, failure, status, isLast }: RequestNotes['request failed']): string {
+  const request = line === '' ? `its request to ${host}` : `${line} to ${host}`;
+  return `${isLast ? 'gives up on' : 'will retry'} ${request}: ${status === 0 ? failure : `HTTP ${status}`}`;
 }
 
 function describeStep({ actor, event, value, status }: StatechartStep): string {

@@ -5,6 +5,7 @@ import type { TraceRecord } from '../../protocol/trace/records.ts';
 import type { IndexedRecord } from '../../replay/walk/record-index.ts';
 import { mergedHeader } from '../../trace/format/header.ts';
 import type { RecordSequence } from './diagram-source.ts';
+import { isFaultInput } from './fault-acts.ts';
 import { replayStates } from './replayed-states.ts';
 import { RunDiagrams } from './run-diagrams.ts';
 
@@ -41,7 +42,8 @@ export class LiveDiagrams implements RecordSequence {
   }
 
   add(records: readonly TraceRecord[]): void {
-    for (const record of records) if (record.what !== 'input.entered') this.#records.push(record);
+    for (const record of records)
+      if (record.what !== 'input.entered' || isFaultInput(record)) this.#records.push(record);
     if (this.#records.length <= this.#recordsMax) return;
     for (const record of this.#records.splice(0, this.#records.length - Math.ceil(this.#recordsMax * 0.9))) {
       const position = this.#first++;

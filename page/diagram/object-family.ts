@@ -35,7 +35,7 @@ export class ObjectFamily {
     const topic = this.#actorTopics.get(address) ?? this.#objects.topicOfActor(address);
     // The name of a pod may be learned later.
     if (topic !== '' || !address.includes('.pod.')) this.#actorTopics.set(address, topic);
-    return topic !== '' && this.hasTopic(topic);
+    return topic === '' ? this.#isFirst(`actor ${address}`) : this.hasTopic(topic);
   };
 
   /** Returns whether a record concerns a member. The requests that pods and components serve do not. */

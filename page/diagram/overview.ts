@@ -43,6 +43,7 @@ export function chooseOverview(all: readonly RunEvent[], found: SubjectEvents): 
 
 function isStep(event: RunEvent, subject: DiagramSubject): boolean {
   const { is, name, from, to, topic, fields, evidence, isRepeat, why } = event;
+  if (subject.isStep?.(event) || evidence?.type === 'program.panicked') return true;
   if (is === 'crash') return !/\.pod\.[^.]+(\.pause|\.worker\.[^.]+)?$/.test(to);
   if (is === 'spawn') return from === to && !to.includes('.pod.');
   // The machines that a program makes for each request would hide all else.

@@ -23,6 +23,7 @@ import { DiagramRows, foldEvents } from './diagram-rows.ts';
 import type { DiagramSource } from './diagram-source.ts';
 import { episodeSubject } from './episode.ts';
 import { sentenceOfEvent } from './event-words.ts';
+import type { FaultAct } from './fault-acts.ts';
 import { chooseOverview } from './overview.ts';
 import { isMessage, type RunEvent } from './run-event.ts';
 import { type HostOutage, RunObjects } from './run-objects.ts';
@@ -66,6 +67,11 @@ export class RunDiagrams {
     this.places.addObjects(objects);
     this.#objects.openWith(objects);
     for (const { value } of objects) this.#mask.addObject(value);
+  }
+
+  /** Sets the faults of an exported file, which lacks the inputs that show them. */
+  setFaults(faults: readonly FaultAct[]): void {
+    this.#objects.faults.stored = faults;
   }
 
   /** Learns the places and states from a record. Call it for one that is about to be forgotten. */
@@ -112,7 +118,7 @@ export class RunDiagrams {
     return pod && `pod/${pod.namespace}/${pod.name}`;
   }
 
-  *#subjectOf(text: string): SlicedWork<DiagramSubject> {
+  *#subjectOf(text: string, words: AddonWords | undefined): SlicedWork<DiagramSubject> {
     const [, atMs, sentence = ''] = /^episode\/(\d+)(?: (.*))?$/s.exec(text) ?? [];
     const host = /\bto https?:\/\/([\w.-]+)/.exec(sentence)?.[1];
     // These need the names of objects and pods.
@@ -124,18 +130,19 @@ export class RunDiagrams {
       );
     if (host !== undefined) return yield* callSubject(host, Number(atMs), this.#source, this.#objects);
     if (Number(atMs) < this.#firstMs - 100) throw new Error('The recorded messages begin after this moment.');
-    if (atMs !== undefined) return episodeSubject(Number(atMs), sentence, this.#objects);
+    if (atMs !== undefined) return episodeSubject(Number(atMs), sentence, this.#objects, words?.modules);
     return parseSubject(text, this.#source, this.places, this.#objects);
   }
 
-  *#eventsOf(subject: string, { fromMs = 0, isQuick }: DiagramRequest): SlicedWork<SubjectEvents> {
+  *#eventsOf(subject: string, { fromMs = 0, isQuick, words }: DiagramRequest): SlicedWork<SubjectEvents> {
     const { beginMs, records } = this.#source;
     const key = `${fromMs} ${subject}`;
     const kept = this.#subjects.get(key);
     // Quick answers build on each other, so they never start over.
     if (!isQuick && kept?.subject.awaitsAnswer && kept.next < records.count) this.#subjects.delete(key);
     const found =
-      this.#subjects.get(key) ?? new SubjectEvents(yield* this.#subjectOf(subject), this.#opening, beginMs, fromMs);
+      this.#subjects.get(key) ??
+      new SubjectEvents(yield* this.#subjectOf(subject, words), this.#opening, beginMs, fromMs);
     this.#subjects.delete(key);
     this.#subjects.set(key, found);
     for (const oldest of this.#subjects.keys()) if (this.#subjects.size > subjectsMax) this.#subjects.delete(oldest);
@@ -159,7 +166,8 @@ export class RunDiagrams {
     const { subject, detail = 'overview', pinned = [], opened = [], isQuick = false, words } = request;
     const { states, places } = this;
     const all = found.events();
-    if (detail === 'no-repeats') yield* states.load(actorsOf(all), found.next);
+    const { hasStepsOf = () => false } = found.subject;
+    yield* states.load(detail === 'no-repeats' ? actorsOf(all) : actorsOf(all).filter(hasStepsOf), found.next);
     const isChosen = this.#choiceOf(detail, all, found);
     const { shown, folds } = foldEvents(all, isChosen, opened, pinned);
     const actors = actorsOf(shown);
@@ -173,15 +181,14 @@ export class RunDiagrams {
       { shown: masked, folds },
       { found, states, places, detail, words, containerAt },
     );
-    const { next, untilMs = 0, isTopic = () => true } = found.subject;
-    const struck = new Set(this.#objects.acts.map(({ topic }) => topic));
-    const others = [...struck].filter((topic) => topic.startsWith('pods ') && !isTopic(topic));
+    const { next, fromMs, untilMs = 0 } = found.subject;
     return {
       subject,
       title: titleOf(found, masked, words),
       lanes: lanes.map((address) => this.places.laneOf(address)),
       rows,
-      otherPods: others.map((topic) => topic.split('/')[1]!),
+      fromMs,
+      otherFaultsMs: this.#otherFaultsMs(found.subject),
       foldedLast: folds.get(lastFold) ?? 0,
       next: next === undefined ? undefined : { subject: next, atMs: untilMs },
       hidden: found.leftOut + all.filter(isMessage).length - shown.filter(isMessage).length,
@@ -191,11 +198,23 @@ export class RunDiagrams {
     };
   }
 
+  /** Returns the moments at which all faults have hit only pods that are no part of a subject. */
+  #otherFaultsMs({ isTopic = () => true }: DiagramSubject): number[] {
+    const isOther = ({ machines, actors }: FaultAct) =>
+      machines.length === 0 &&
+      actors.length > 0 &&
+      actors.map((actor) => this.#objects.topicOfActor(actor)).every((one) => one.startsWith('pods ') && !isTopic(one));
+    const byMoment = Map.groupBy(this.#objects.faults.all, ({ atMs }) => Math.round(atMs));
+    return [...byMoment].flatMap(([atMs, faults]) => (faults.every(isOther) ? atMs : []));
+  }
+
   #choiceOf(detail: DiagramDetail, all: readonly RunEvent[], found: SubjectEvents): (event: RunEvent) => boolean {
     if (detail === 'all') return ({ atMs }) => atMs <= (found.cutAtMs ?? atMs);
     const overview = chooseOverview(all, found);
     const isNew = ({ isRepeat, to, position }: RunEvent) => !isRepeat || this.states.changesAt(to, position);
-    return (event) => overview.has(event) || (detail === 'no-repeats' && isNew(event));
+    const isChange = ({ to, position }: RunEvent) =>
+      found.subject.hasStepsOf?.(to) && this.states.changesAt(to, position);
+    return (event) => overview.has(event) || isChange(event) || (detail === 'no-repeats' && isNew(event));
   }
 
   #containerAt(address: string): unknown {

@@ -5,14 +5,14 @@ import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
 import { isWrite } from '../../protocol/text/api-writes.ts';
-import { decodeDrop } from '../../protocol/trace/drop-reasons.ts';
 import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
-import { isFaultMessage } from '../../protocol/words/message-words.ts';
 import { fieldAt } from '../../protocol/words/phrase.ts';
 import { topicOf } from '../../replay/export/topics.ts';
 import { readyEndpointsOf } from '../../replay/export/writes/write-words.ts';
 import { storedVersionsIn } from '../../trace/stored-versions.ts';
 import type { ActorPlaces } from './actor-places.ts';
+import { type FaultAct, FaultActs } from './fault-acts.ts';
+import { LostRequests } from './lost-requests.ts';
 
 /** `owner` has made it, `user` needs it, `node` runs it, and `predecessor` is the pod that it replaces. */
 export type ObjectTie = 'owner' | 'user' | 'node' | 'predecessor';
@@ -21,6 +21,15 @@ export type ObjectTie = 'owner' | 'user' | 'node' | 'predecessor';
 export interface ObjectMoment {
   readonly atMs: number;
   readonly topic: string;
+  /** The actor that a fault has hit. */
+  readonly actor?: string;
+}
+
+/** The time of a pod on its node, in ms since the start. */
+interface PodStay {
+  readonly pod: string;
+  readonly fromMs: number;
+  toMs?: number;
 }
 
 /** An outage of real machines, with the nodes and components that ran there. */
@@ -31,9 +40,6 @@ export interface HostOutage {
   readonly topics: readonly string[];
 }
 
-/** Dropped messages are one fault until there have been none for this many ms. */
-const lossEndsMs = 30_000;
-
 /** The deleted objects that are kept whole. Of earlier ones, only the names and the ties remain. */
 const deletedMax = 2_000;
 
@@ -41,8 +47,8 @@ const deletedMax = 2_000;
 export class RunObjects {
   /** The last version of each, also of deleted ones. */
   readonly all = new Map<string, KeyValue>();
-  /** The writes of users, and the faults. */
-  readonly acts: ObjectMoment[] = [];
+  readonly faults: FaultActs;
+  readonly lostRequests = new LostRequests();
   /** By Service, the pods that have entered or left its endpoints. */
   readonly endpointChanges = new Map<string, ObjectMoment[]>();
   outages: readonly HostOutage[] = [];
@@ -53,14 +59,17 @@ export class RunObjects {
   /** By owner, its pods that have ended and are not replaced yet. */
   readonly #vacancies = new Map<string, string[]>();
   readonly #deleted: string[] = [];
-  readonly #lastLossMs = new Map<string, number>();
+  /** The writes of users, and the crashes. */
+  readonly #recordedActs: ObjectMoment[] = [];
+  /** By node. */
+  readonly #stays = new Map<string, PodStay[]>();
   readonly #places: ActorPlaces;
   readonly #beginMs: number;
-  #begunOutages = 0;
 
   constructor(places: ActorPlaces, beginMs: number) {
     this.#places = places;
     this.#beginMs = beginMs;
+    this.faults = new FaultActs(beginMs);
   }
 
   /** Adds the objects that are older than the records. */
@@ -69,22 +78,35 @@ export class RunObjects {
     for (const kv of objects) this.#add(kv, 0);
   }
 
+  /** The writes of users and the faults, in the order of time. */
+  get acts(): ObjectMoment[] {
+    const outages = this.outages.flatMap(({ atMs, topics }) => topics.map((topic) => ({ atMs, topic })));
+    const faults = this.faults.all.flatMap((fault) => this.hitsOf(fault));
+    return [...this.#recordedActs, ...outages, ...faults].sort((a, b) => a.atMs - b.atMs);
+  }
+
   handleRecord(record: TraceRecord): void {
     const atMs = record.clockMs - this.#beginMs;
-    this.#beginOutages(atMs);
+    this.faults.handleRecord(record);
+    this.lostRequests.handleRecord(record, atMs);
     if (record.what === 'message.delivered') {
-      const { message, receiver } = record;
+      const { message } = record;
       if (message.type === 'key.changed') for (const { kv } of storedVersionsIn(message)) this.#add(kv, atMs);
-      else if (isUsersWrite(message)) this.#addAct(topicOf(message.body), atMs);
-      else if (isFaultMessage(message.type)) this.#addAct(this.topicOfActor(receiver), atMs);
+      else if (isUsersWrite(message)) this.#addAct({ topic: topicOf(message.body), atMs });
     } else if (record.what === 'actor.ended' && record.reason === 'crashed')
-      this.#addAct(this.topicOfActor(record.address), atMs);
-    else if (record.what === 'message.dropped' && decodeDrop(record.why).code === 'fault')
-      for (const address of [record.message.from, record.receiver]) {
-        const topic = this.topicOfActor(address);
-        if (atMs - (this.#lastLossMs.get(topic) ?? -lossEndsMs) >= lossEndsMs) this.#addAct(topic, atMs);
-        this.#lastLossMs.set(topic, atMs);
-      }
+      this.#addAct({ topic: this.topicOfActor(record.address), actor: record.address, atMs });
+  }
+
+  /** Returns what a fault has hit. That of a machine hits its node, and the pods and components that run there. */
+  hitsOf({ atMs, machines, actors }: FaultAct): ObjectMoment[] {
+    const placed = machines.flatMap((machine) => this.#places.controlPlaneOf(machine));
+    const nodes = machines.map((machine) => `nodes ${machine}`).filter((node) => this.all.has(node));
+    const pods = nodes.flatMap((node) => this.#stays.get(node) ?? []);
+    const running = pods.filter(({ fromMs, toMs = Infinity }) => fromMs <= atMs && atMs < toMs);
+    return [
+      ...[...actors, ...placed].map((actor) => ({ atMs, actor, topic: this.topicOfActor(actor) || `actor ${actor}` })),
+      ...[...nodes, ...running.map(({ pod }) => pod)].map((topic) => ({ atMs, topic })),
+    ];
   }
 
   /** Returns the objects that one is tied to in some ways. */
@@ -101,16 +123,8 @@ export class RunObjects {
     return component === undefined ? '' : `component ${component}`;
   }
 
-  #beginOutages(untilMs: number): void {
-    for (; this.#begunOutages < this.outages.length; this.#begunOutages++) {
-      const { atMs, topics } = this.outages[this.#begunOutages]!;
-      if (atMs > untilMs) return;
-      for (const topic of topics) this.#addAct(topic, atMs);
-    }
-  }
-
-  #addAct(topic: string, atMs: number): void {
-    if (topic !== '') this.acts.push({ topic, atMs });
+  #addAct(act: ObjectMoment): void {
+    if (act.topic !== '') this.#recordedActs.push(act);
   }
 
   #add(kv: KeyValue, atMs: number): void {
@@ -132,7 +146,7 @@ export class RunObjects {
     if (topic.startsWith('leases kube-system/')) this.#tie(topic, 'user', `component ${name?.replace(/^kube-/, '')}`);
     // After scaling, a new pod replaces none.
     if (replicas !== fieldAt(known?.value, 'spec.replicas')) this.#vacancies.delete(topic);
-    if (object.kind === 'Pod') this.#addPod(topic, owner, now, known);
+    if (object.kind === 'Pod') this.#addPod(topic, owner, now, known, atMs);
     if (object.kind !== 'EndpointSlice') return;
     const before = new Set(readyEndpointsOf(known?.value));
     const entered = readyEndpointsOf(object).filter((pod) => !before.delete(pod));
@@ -145,15 +159,23 @@ export class RunObjects {
     if (known?.version === 0) this.all.set(topic, { ...known, value: {} });
   }
 
-  #addPod(topic: string, owner: string, now: KeyValue, before: KeyValue | undefined): void {
+  #addPod(topic: string, owner: string, now: KeyValue, before: KeyValue | undefined, atMs: number): void {
     const pod = now.value as Pod;
-    if (pod.spec.nodeName) this.#tie(topic, 'node', `nodes ${pod.spec.nodeName}`);
+    if (pod.spec.nodeName) this.#placePod(topic, `nodes ${pod.spec.nodeName}`, now.version === 0, atMs);
     for (const claim of claimNamesOf(pod))
       this.#tie(`persistentvolumeclaims ${pod.metadata.namespace}/${claim}`, 'user', topic);
     if (owner === '') return;
     const vacancies = this.#vacancies.getOrInsert(owner, []);
     if (now.version === 1 && before === undefined) this.#tie(topic, 'predecessor', vacancies.shift());
     else if (before !== undefined && hasEnded(now) && !hasEnded(before)) vacancies.push(topic);
+  }
+
+  #placePod(pod: string, node: string, isGone: boolean, atMs: number): void {
+    this.#tie(pod, 'node', node);
+    const stays = this.#stays.getOrInsert(node, []);
+    const stay = stays.findLast((one) => one.pod === pod && one.toMs === undefined);
+    if (stay === undefined && !isGone) stays.push({ pod, fromMs: atMs });
+    else if (stay !== undefined && isGone) stay.toMs = atMs;
   }
 
   #tie(topic: string, tie: ObjectTie, other: string | undefined): void {

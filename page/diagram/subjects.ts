@@ -16,6 +16,7 @@ import { lostMessages } from '../snapshot/recording-requests.ts';
 import type { ActorPlaces } from './actor-places.ts';
 import type { DiagramSource } from './diagram-source.ts';
 import { ObjectFamily } from './object-family.ts';
+import type { RunEvent } from './run-event.ts';
 import type { RunObjects } from './run-objects.ts';
 
 export interface DiagramSubject {
@@ -27,6 +28,10 @@ export interface DiagramSubject {
   readonly ownsActor?: (address: string) => boolean;
   /** Returns whether a topic names one of its objects, and not one that only refers to them. */
   readonly isTopic?: (topic: string) => boolean;
+  /** Returns whether an overview shows an event, besides the usual steps. */
+  readonly isStep?: (event: RunEvent) => boolean;
+  /** Returns whether it shows each change of an actor's state too. */
+  readonly hasStepsOf?: (address: string) => boolean;
   readonly wantsOnlyLost?: boolean;
   /** Set for a request whose answer may still come. It must be looked up again when there are more records. */
   readonly awaitsAnswer?: boolean;

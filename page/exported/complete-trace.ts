@@ -29,7 +29,7 @@ import { RecordedUses } from './recorded-uses.ts';
 /** A trace, and what else is known of its run. */
 export interface CompleteTrace {
   readonly reader: TraceReader;
-  /** The name of the story, its sentences, and its outcome if it was played to its end. Absent without a story. */
+  /** The name of the story, its sentences, and its outcome. Absent without a story. */
   readonly story?: {
     readonly name: string;
     readonly lines: readonly TrackLine[];
@@ -43,23 +43,20 @@ export interface CompleteTrace {
   close(): void;
 }
 
-/** Thrown to end a story at the last moment that is wanted. */
-class LastMomentReached extends Error {}
-
-/** Completes a trace up to a time, in ms since the Unix epoch. */
+/** Completes a trace up to a time, in ms since the Unix epoch. A story is played to its end, which has its verdict. */
 export function completeTrace(reader: TraceReader, toMs: number): CompleteTrace {
   const { header } = reader;
   // Where the records are not read, this finds the damage that is reported at the end.
   if (header?.level !== 'full') reader.verify();
   const story = repeatableStoryOf(reader);
-  if (story !== undefined) return playStory(reader, story, toMs);
+  if (story !== undefined) return playStory(reader, story);
   const played = header === undefined || header.level === 'full' ? undefined : playAgain(reader, header, toMs);
   if (played === undefined) return { reader, close: () => {} };
   const { archive, uses } = played;
   return { reader: archive.reader ?? reader, uses: uses.changes, close: () => archive.remove() };
 }
 
-function playStory(reader: TraceReader, story: PreparedStory, toMs: number): CompleteTrace {
+function playStory(reader: TraceReader, story: PreparedStory): CompleteTrace {
   const lines: TrackLine[] = [];
   const cluster = clusterSpecOf(story.story);
   let archive: ActorArchive | undefined;
@@ -74,9 +71,6 @@ function playStory(reader: TraceReader, story: PreparedStory, toMs: number): Com
       archive = new ActorArchive(engine, cluster, version());
       return combineRecorders([archive.recorder, uses.recorder]) ?? {};
     },
-    afterEvent: (engine: Engine) => {
-      if (engine.now() > toMs) throw new LastMomentReached();
-    },
     end: () => archive?.complete(),
   };
   const reporter = {
@@ -87,7 +81,7 @@ function playStory(reader: TraceReader, story: PreparedStory, toMs: number): Com
   };
   const reading = new StoryReading(story);
   const observers = [observer, reading.observer];
-  const { outcome } = runOnce(story, reporter, { observers, isWatched: !Number.isFinite(toMs) });
+  const { outcome } = runOnce(story, reporter, { observers });
   const facts = outcome && reading.finish();
   return {
     reader: archive?.reader ?? reader,

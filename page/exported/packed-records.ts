@@ -8,7 +8,7 @@ import { type ExportContext, microseconds } from '../../replay/export/format.ts'
 import { RecentMap } from '../../replay/export/recent-map.ts';
 import { timerNameOf } from '../../replay/export/timer-names.ts';
 import { topicOf } from '../../replay/export/topics.ts';
-import type { StoredPlaces } from '../diagram/actor-places.ts';
+import { endEvent } from '../snapshot/page-messages.ts';
 import { embedData } from './data-elements.ts';
 import { PackedTable } from './packed-table.ts';
 import { type EventIndex, lifeRole, logRole, timerRole } from './record-tables.ts';
@@ -139,12 +139,10 @@ export class PackedRecords {
   }
 
   /** Returns the values that the numbers stand for. */
-  index(cluster: string, pods: readonly string[], places: StoredPlaces): EventIndex {
+  index(known: Pick<EventIndex, 'cluster' | 'pods' | 'places' | 'faults'>): EventIndex {
     return {
-      cluster,
-      pods,
+      ...known,
       actors: this.#actors.values,
-      places,
       types: this.#types.values,
       topics: this.#topics.values,
       ways: this.#ways.values.map((way) => (way === '' ? [] : way.split(' ').map(Number))),
@@ -215,9 +213,9 @@ export class PackedRecords {
         });
       case 'actor.ended': {
         const { address, reason, error } = record;
-        this.#lastState.delete(address);
         const topic = error === undefined ? reason : `${reason}: ${error}`;
-        return this.#add({ actor: address, type: record.what, role: lifeRole, topic });
+        const text = this.#add({ actor: address, type: record.what, role: lifeRole, topic });
+        return text + this.#addTransition(address, endEvent, null);
       }
       case 'line.logged': {
         const { address, level, message, fields } = record;

@@ -1,6 +1,7 @@
 /** The records in a file of the page: what its writer and the browser must agree on. */
 
 import type { StoredPlaces } from '../diagram/actor-places.ts';
+import type { FaultAct } from '../diagram/fault-acts.ts';
 
 /**
  * The columns of the tables, after the time in µs since the start of the run. The rows of the first three have a common
@@ -32,6 +33,7 @@ export interface EventIndex {
   readonly cluster: string;
   readonly actors: readonly string[];
   readonly places: StoredPlaces;
+  readonly faults: readonly FaultAct[];
   readonly types: readonly string[];
   /** What events are about: `pods default/web`. */
   readonly topics: readonly string[];

@@ -32,7 +32,8 @@ function exportPart(selection: PageExportRequest['selection'], detailsMax?: numb
 
 test('a part of a run begins with the whole cluster as it was then', () => {
   const { read, warnings } = exportPart({ fromMs: startMs + 14_500, toMs: startMs + 16_000 });
-  const { track } = read<EmbeddedRunHead>('run="0"');
+  const { track, chunks } = read<EmbeddedRunHead>('run="0"');
+  expect(chunks[0]?.fromMs).toBe(14_500);
   expect(track).toMatchObject({ startMs: 14_500, endMs: 16_000 });
   const [, snapshot] = read<ClusterChange[]>('run-chunk="0/0"');
   expect(snapshot).toMatchObject({ atMs: 14_500, isWhole: true, nodes: [{ name: 'node-1', power: 'no kubelet' }] });

@@ -13,6 +13,7 @@ import { lacksCpuNotes } from '../../trace/cpu-notes.ts';
 import { outlineOf } from '../../trace/outline/trace-outline.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { ActorPlaces } from '../diagram/actor-places.ts';
+import { FaultActs } from '../diagram/fault-acts.ts';
 import { replayStates } from '../diagram/replayed-states.ts';
 import { nameWith, notesOf, type TraceOrigin } from '../recorded/trace-page.ts';
 import type { RunDescription, ShownAddon } from '../snapshot/page-messages.ts';
@@ -90,10 +91,12 @@ function* writePage(
   facts.hasCpuNotes = reader.header !== undefined && !lacksCpuNotes(reader.header);
   const places = new ActorPlaces();
   places.addObjects(outline.openingObjects);
+  const faults = new FaultActs(startMs);
   const watchers = [
     { handle: (record: TraceRecord) => watched.handle(hide(record)) },
     ...(knownFacts ? [] : [{ handle: facts.handleRecord.bind(facts) }]),
     { handle: places.handleRecord.bind(places) },
+    { handle: faults.handleRecord.bind(faults) },
     ...(activities ? [activities] : []),
   ];
   const records = drawnRecords(watchedReader(reader, watchers), { ...selection, fromMs, toMs }, causalSelection);
@@ -113,7 +116,8 @@ function* writePage(
     ...(lacks !== '' && { lacks }),
     ...(addons.length > 0 && { addons }),
   };
-  yield embedJson({ records: '' }, packed.index(header?.cluster?.name ?? 'c', pods, places.stored));
+  const cluster = header?.cluster?.name ?? 'c';
+  yield embedJson({ records: '' }, packed.index({ cluster, pods, places: places.stored, faults: faults.all }));
   yield* embedRun(0, run, history, shown?.outcome);
   yield* embedFailures(new FailedRequests(knownFacts ?? facts.finish()), hideInPage);
   yield after;

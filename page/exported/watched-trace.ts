@@ -3,12 +3,11 @@
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import type { TraceOutline } from '../../trace/outline/trace-outline.ts';
-import { usualPatience } from '../recorded/trace-page.ts';
 import { TraceFeed } from '../recorded/watch-trace.ts';
 import type { ClusterChange, TrackLine } from '../snapshot/cluster-change.ts';
 import { ClusterSnapshot } from '../snapshot/cluster-snapshot.ts';
 import { RunHistory } from '../snapshot/run-history.ts';
-import { watchOptionsOf } from '../watch/node-patience.ts';
+import { watchOptionsOfTrace } from '../watch/node-patience.ts';
 import { RunSentences } from '../watch/run-sentences.ts';
 import { RunWatcher } from '../watch/run-watcher.ts';
 
@@ -37,9 +36,8 @@ export class WatchedTrace {
   constructor(header: TraceHeader | undefined, { outline, startMs, fromMs, hasLines, uses = [] }: TracePartOptions) {
     this.#cluster = header?.cluster?.name ?? 'c';
     this.#window = new HistoryWindow(fromMs - startMs);
-    const patience = header?.cluster === undefined ? usualPatience : watchOptionsOf(header.cluster);
     this.#uses = uses;
-    this.#watcher = new RunWatcher({ epochMs: startMs, ...patience }, (change) => {
+    this.#watcher = new RunWatcher({ epochMs: startMs, ...watchOptionsOfTrace(header) }, (change) => {
       this.#addUses(change.atMs);
       this.#window.add(change);
     });

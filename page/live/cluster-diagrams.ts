@@ -25,9 +25,10 @@ export class ClusterDiagrams {
       this.#diagrams.states.begin(address, stateValue);
     }
     this.#recorder = streamRecords(engine.epochMs, (records) => live.add(records));
-    const { sent, delivered, dropped, timerFired, spawned, ended, logged, stepped } = this
+    const { input, sent, delivered, dropped, timerFired, spawned, ended, logged, reported, stepped } = this
       .#recorder as Required<EventRecorder>;
     this.stop = engine.record({
+      input,
       sent,
       // Nothing is replayed here, so no actor's memory has to be saved.
       delivered: (message, receiver, atMs) => delivered(message, receiver, atMs, () => undefined),
@@ -36,6 +37,7 @@ export class ClusterDiagrams {
       spawned,
       ended,
       logged,
+      reported,
       stepped,
     });
   }

@@ -16,8 +16,8 @@ import { diagramsOfTrace } from '../diagram/trace-diagrams.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';
 import { ClusterSnapshot } from '../snapshot/cluster-snapshot.ts';
 import type { ShownDiagram } from '../snapshot/diagram-requests.ts';
+import { watchOptionsOfTrace } from '../watch/node-patience.ts';
 import { RunWatcher } from '../watch/run-watcher.ts';
-import { usualPatience } from './trace-page.ts';
 import { TraceFeed } from './watch-trace.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-lost-host-'));
@@ -41,7 +41,9 @@ beforeAll(() => {
   site.at(20_000, () => site.kill('b'));
   recordOnSite(site, story, path);
   trace = new TraceReader(path);
-  const watcher = new RunWatcher({ epochMs: trace.beginMs, ...usualPatience }, (change) => changes.push(change));
+  const watcher = new RunWatcher({ epochMs: trace.beginMs, ...watchOptionsOfTrace(undefined) }, (change) =>
+    changes.push(change),
+  );
   const feed = new TraceFeed(outlineOf(trace), trace.beginMs, watcher);
   for (const record of trace.records()) feed.handle(record);
 });

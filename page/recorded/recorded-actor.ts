@@ -13,7 +13,13 @@ import { lifeOf } from '../../replay/walk/actor-life.ts';
 import { containerLog } from '../../replay/walk/container-log.ts';
 import { TraceCursor } from '../../replay/walk/trace-cursor.ts';
 import type { TraceRecords } from '../../trace/trace-range.ts';
-import type { ActorEvent, ActorReport, ShownContainer, ShownMachine } from '../snapshot/page-messages.ts';
+import {
+  type ActorEvent,
+  type ActorReport,
+  endEvent,
+  type ShownContainer,
+  type ShownMachine,
+} from '../snapshot/page-messages.ts';
 import { recentEvents } from '../snapshot/recent-events.ts';
 import { groupMembers } from '../snapshot/selected-address.ts';
 import { lostEventOf, subjectOf } from '../watch/message-subject.ts';
@@ -139,6 +145,8 @@ function eventOf(record: TraceRecord, address: string, epochMs: number): ActorEv
   const atMs = record.clockMs - epochMs;
   if (record.what === 'actor.stepped' && record.address === address)
     return { atMs, is: 'transition', event: record.event, state: record.state };
+  if (record.what === 'actor.ended' && record.address === address)
+    return { atMs, is: 'transition', event: endEvent, state: null };
   if (record.what === 'message.dropped') return lostEventOf(record.message, record.receiver, record.why, address, atMs);
   if (record.what !== 'message.delivered' && record.what !== 'message.sent') return undefined;
   const { message } = record;

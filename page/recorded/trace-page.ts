@@ -21,15 +21,12 @@ import type { ActorReport } from '../snapshot/page-messages.ts';
 import { selectedAddress } from '../snapshot/selected-address.ts';
 import { PageThread } from '../thread/page-thread.ts';
 import type { PageListener } from '../thread/thread-messages.ts';
-import { watchOptionsOf } from '../watch/node-patience.ts';
+import { watchOptionsOfTrace } from '../watch/node-patience.ts';
 import { RunSentences } from '../watch/run-sentences.ts';
 import { RunWatcher } from '../watch/run-watcher.ts';
 import { ActorArchive } from './actor-archive.ts';
 import { RecordedActors } from './recorded-actor.ts';
 import { TraceFeed } from './watch-trace.ts';
-
-/** What Kubernetes does by default, for a trace without its cluster's settings. */
-export const usualPatience = { graceMs: 50_000, evictionMs: 300_000 };
 
 /**
  * Returns the story of a trace as it was played, or undefined: where there is none, where it has code that has changed
@@ -134,9 +131,9 @@ export class TracePage {
   }
 
   #beginWatching(): void {
-    const { epochMs, cluster } = this.#header;
-    const patience = cluster === undefined ? usualPatience : watchOptionsOf(cluster);
-    this.#watcher = new RunWatcher({ epochMs, ...patience, onSecret: this.#thread.addSecret }, this.#thread.add);
+    const { epochMs } = this.#header;
+    const options = watchOptionsOfTrace(this.#header);
+    this.#watcher = new RunWatcher({ epochMs, ...options, onSecret: this.#thread.addSecret }, this.#thread.add);
     this.#sentences = new RunSentences(epochMs, (line) => this.#watcher.addLine(line));
     this.#watcher.onWrite = this.#sentences.handleWrite;
   }

@@ -14,7 +14,7 @@ import type { DiagramAnswer, DiagramRequest } from '../snapshot/diagram-requests
 import type { ActorReport } from '../snapshot/page-messages.ts';
 import type { ChangeRequest, FailuresRequest, FindRequest, RecordingAnswer } from '../snapshot/recording-requests.ts';
 import { selectedAddress } from '../snapshot/selected-address.ts';
-import { watchOptionsOf } from '../watch/node-patience.ts';
+import { watchOptionsOfTrace } from '../watch/node-patience.ts';
 import { RunSentences } from '../watch/run-sentences.ts';
 import { RunWatcher } from '../watch/run-watcher.ts';
 import { changeRun, omissibleCauses, type RunInputs } from './change-run.ts';
@@ -151,11 +151,14 @@ export class RecordedRuns {
 
 /** Reads a trace. `tell` receives what the page shows of it. */
 function watch(trace: TraceRecords, tell: (change: ClusterChange) => void): WatchedRun {
-  const { epochMs = 0, cluster } = trace.header ?? {};
+  const { epochMs = 0 } = trace.header ?? {};
   const lines: TrackLine[] = [];
-  const patience = cluster === undefined ? { graceMs: 50_000, evictionMs: 300_000 } : watchOptionsOf(cluster);
-  const watcher = new RunWatcher({ epochMs, ...patience }, tell);
-  const sentences = new RunSentences(epochMs, (line) => lines.push(line));
+  const watcher = new RunWatcher({ epochMs, ...watchOptionsOfTrace(trace.header) }, (change) => {
+    const { lines: said = [], ...rest } = change;
+    lines.push(...said);
+    tell(rest);
+  });
+  const sentences = new RunSentences(epochMs, (line) => watcher.addLine(line));
   watcher.onWrite = sentences.handleWrite;
   watchRecords(trace.records(), [watcher, sentences]);
   sentences.flush();

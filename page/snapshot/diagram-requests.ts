@@ -103,8 +103,10 @@ export interface ShownDiagram {
   readonly hidden: number;
   /** The number of messages in the fold after the last row. */
   readonly foldedLast: number;
-  /** The names of the pods that may have faults, but are no part of the subject. */
-  readonly otherPods: readonly string[];
+  /** When an episode begins. Its first row may come later. */
+  readonly fromMs: number | undefined;
+  /** When the faults began that have hit only pods that are no part of the subject. */
+  readonly otherFaultsMs: readonly number[];
   /** The episode that ends this one. */
   readonly next: { readonly subject: string; readonly atMs: number } | undefined;
   /** From this time on the diagram lacks messages, because there are too many. */

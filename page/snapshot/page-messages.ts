@@ -129,6 +129,9 @@ export interface ActorEvent {
   readonly id?: string;
 }
 
+/** The event of an actor's last transition, which leads to no state: it has crashed, or was stopped. */
+export const endEvent = 'actor.ended';
+
 /** What is known of an actor at a moment. */
 export interface ActorReport {
   readonly address: string;

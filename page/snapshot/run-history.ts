@@ -47,7 +47,7 @@ export class RunHistory {
     this.track.apply(change);
     const last = this.#chunks.at(-1);
     const isFull = last === undefined || last.changes.length > Math.max(changesMin, this.#snapshot.pods.size / 10);
-    if (isFull) this.#beginChunk();
+    if (isFull) this.#beginChunk(last === undefined && change.isWhole ? change : this.#snapshot.toChange());
     this.#snapshot.apply(change);
     // Sentences belong to the track alone.
     const { lines, ...shown } = change;
@@ -68,8 +68,7 @@ export class RunHistory {
     return this.#snapshot.toChange();
   }
 
-  #beginChunk(): void {
-    const snapshot = this.#snapshot.toChange();
+  #beginChunk(snapshot: ClusterChange): void {
     const number = (this.#chunks.at(-1)?.number ?? -1) + 1;
     this.#chunks.push({ number, fromMs: snapshot.atMs, changes: [], size: 0 });
     this.#append(snapshot);

@@ -4,7 +4,6 @@ import { isTimeRequest } from '../../deploy/live/time-control.ts';
 import { faultButtons } from '../../faults/commands/fault-buttons.ts';
 import { isApplyRequest } from '../../gateway/live/answer-apply.ts';
 import { type PreparedStory, replayCommand } from '../../story/prepared-story.ts';
-import { actionNamesIn, allActions } from '../../story/story-actions.ts';
 import type { CommandRunner, KubectlContext } from '../kubectl/kubectl-context.ts';
 import { ChangedRuns } from '../session/changed-runs.ts';
 import { appliedTo, ClusterWatch } from '../session/cluster-watch.ts';
@@ -72,7 +71,7 @@ export class PlayedRun {
     this.#surroundings = surroundings;
     this.#cluster = new PlayedCluster(story, {
       line: (line) => this.#watch.recorder.addLine(trackLineOf(line)),
-      over: (outcome) => tell({ is: 'outcome', outcome, hasActed: hasAction(story) }),
+      over: (outcome) => tell({ is: 'outcome', outcome }),
     });
     const { cluster, startMs } = this.#cluster.context;
     this.#watch = new ClusterWatch(cluster, [], (change) => this.#changes.push(change));
@@ -338,9 +337,4 @@ function describeRun(story: PreparedStory, epochMs: number): RunDescription {
   const file = `${name.replace(/[^\w.-]+/g, '-')}.troupe`;
   const recording = { file, madeBy: `${command} --record ${file}` };
   return { name, seed, version: '', epochMs, source: 'live', command, recording };
-}
-
-/** Returns whether the story does something, besides showing tables. */
-export function hasAction({ story }: PreparedStory): boolean {
-  return allActions(story).some(([, action]) => actionNamesIn(action).some((name) => name !== 'show'));
 }

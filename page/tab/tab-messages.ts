@@ -79,6 +79,7 @@ export interface CompleteRequest {
 /** What the page says about a story that begins. */
 export interface StoryIntroduction {
   readonly about: string | undefined;
+  readonly question: string | undefined;
   readonly outage: Outage | undefined;
   /** Whether its steps do something to the cluster. */
   readonly hasAction: boolean;
@@ -93,7 +94,7 @@ export type FromTabWorker =
   /** The story cannot be played. The run before it, if there is one, goes on. */
   | { readonly is: 'refused'; readonly mistakes: readonly Mistake[] }
   /** The steps of the story are over. The cluster lives on. Without any action, it was only the beginning for the viewer. */
-  | { readonly is: 'outcome'; readonly outcome: RunOutcome; readonly hasActed: boolean }
+  | { readonly is: 'outcome'; readonly outcome: RunOutcome }
   /** The viewer has done something: everything that was done by hand so far, and what a link has planned for later. */
   | { readonly is: 'inputs'; readonly inputs: readonly ViewerInput[] }
   /** The worker has failed: a bug of Troupe. Nothing follows. */

@@ -2,9 +2,10 @@
 
 import { InputError } from '../../protocol/text/input-error.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
+import { actionNamesIn, allActions } from '../../story/story-actions.ts';
 import { answerEditing } from '../editing/answer-editing.ts';
 import { prepareStory } from './chosen-story.ts';
-import { hasAction, PlayedRun, type RunSurroundings } from './played-run.ts';
+import { PlayedRun, type RunSurroundings } from './played-run.ts';
 import type { PlayRequest, StoryIntroduction, ToTabWorker } from './tab-messages.ts';
 
 /** Handles the messages of the page. */
@@ -70,7 +71,12 @@ export class TabWorker {
 }
 
 function introductionOf(story: PreparedStory): StoryIntroduction {
-  const { about, outage } = story.story;
+  const { about, question, outage } = story.story;
   const variants = Object.entries(story.story.variants ?? {}).map(([name, one]) => ({ name, about: one.about }));
-  return { about, outage, variants, hasAction: hasAction(story) };
+  return { about, question, outage, variants, hasAction: hasAction(story) };
+}
+
+/** Returns whether the story does something, besides showing tables. */
+function hasAction({ story }: PreparedStory): boolean {
+  return allActions(story).some(([, action]) => actionNamesIn(action).some((name) => name !== 'show'));
 }

@@ -31,10 +31,10 @@ test('the opening of a connection is not one of its requests', () => {
   expect(openAll().find({ flow: 'a' })).toBeUndefined();
 });
 
-test('only a request that was open counts as given up', () => {
+test('a request counts as given up even if it is not open', () => {
   const open = openAll();
   open.take(first);
   expect([open.giveUp(first), open.giveUp(second)]).toEqual([undefined, second]);
-  expect([first, second, third].map((request) => open.isGivenUp(request))).toEqual([false, true, false]);
+  expect([first, second, third].map((request) => open.isGivenUp(request))).toEqual([true, true, false]);
   expect(open.lastOn('a')).toBe(third);
 });

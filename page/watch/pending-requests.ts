@@ -48,13 +48,11 @@ export class PendingRequests<Request extends RequestId> {
     return request;
   }
 
-  /** Does the same, and remembers it: TCP sends it again for minutes, though its client has given up. */
+  /** Does the same, and remembers it, even if it has not arrived yet: TCP sends it again for minutes. */
   giveUp(id: RequestId): Request | undefined {
-    const request = this.take(id);
-    if (request === undefined) return undefined;
     this.#givenUp ??= new RecentKeys(givenUpMax);
     this.#givenUp.add(keyOf(id));
-    return request;
+    return this.take(id);
   }
 
   isGivenUp(id: RequestId): boolean {

@@ -1,7 +1,8 @@
-/** Counts the requests to Services, by second: answered, failed, latency, who sent them, and the nodes that answered them. */
+/**
+ * Counts the requests to Services, by second: answered, failed, latency, who sent them, and the nodes that answered them.
+ * A traffic generator notes which of its requests have failed, after all their tries. For other clients, packets show it.
+ */
 
-import type { TrafficState } from '../../actors/outside/traffic/state.ts';
-import type { Engine } from '../../engine/engine.ts';
 import { latencyBucket, quantileMs } from '../../protocol/latency-buckets.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { TargetsFind } from '../../protocol/messages/balancers.ts';
@@ -14,28 +15,14 @@ import type {
   PacketForward,
   SocketAddress,
 } from '../../protocol/messages/network.ts';
-import type { RequestAbandon } from '../../protocol/messages/traffic.ts';
+import type { RequestAbandon, TrafficInput } from '../../protocol/messages/traffic.ts';
 import { isComponent, nodeOf } from '../../protocol/subjects.ts';
+import type { RequestNotes } from '../../protocol/trace/request-notes.ts';
 import type { RequestCount, ShownPod } from '../snapshot/cluster-change.ts';
 import { isPodOf, visitors } from '../snapshot/service-calls.ts';
 import { PendingRequests, type RequestId } from './pending-requests.ts';
 import { RequestTargets } from './request-targets.ts';
 import { ServerCauses } from './server-causes.ts';
-
-/** Returns how many requests of a traffic generator have failed until now; undefined for any other address. */
-export type FailureReader = (generator: string) => number | undefined;
-
-/** Returns a reader for the generators that an engine runs. */
-export function failureReader(engine: Engine): FailureReader {
-  return (address) => {
-    if (engine.summarizeActor(address)?.kind !== 'traffic') return undefined;
-    const { input, started, pending, pauses, measurements } = engine.selfOf(address).state as TrafficState;
-    // Requests on demand are not measured.
-    if (input.ratePerSecond === 0) return undefined;
-    const answered = Object.values(measurements.byServer).reduce((sum, count) => sum + count, 0);
-    return started - pending.size - pauses.length - answered;
-  };
-}
 
 /** What a counter needs to know about pods. A client is the address of an actor. */
 export interface KnownPods {
@@ -62,6 +49,8 @@ interface PendingRequest {
   lostOn: readonly string[];
   /** Whether it has come to a pod of the Service. */
   hasArrived?: boolean;
+  /** Whether its client has failed it without a connection, as one does that backs off. */
+  readonly isUnsent?: boolean;
 }
 
 interface SecondOfService {
@@ -78,6 +67,8 @@ interface SecondOfService {
 const answerTimeoutMs = 5_000;
 /** From a machine without power no answer will come. After this time, in ms, an impatient client has given up. */
 const lostAfterMs = 1_000;
+/** A try that has neither an answer nor a note after this time, in ms, is forgotten. */
+const forgottenMs = 600_000;
 
 /** The end of the address of the client with which a story checks its expectations. It is no visitor. */
 const storyProbe = '.client.probe';
@@ -86,22 +77,48 @@ const storyProbe = '.client.probe';
 export class RequestCounter {
   readonly targets = new RequestTargets();
   readonly causes = new ServerCauses((container) => this.#pods.podOf(container));
-  /** Where the run itself is at hand: it knows of failures that no message shows, such as those of a client's back-off. */
-  readFailures: FailureReader | undefined;
   readonly #pods: KnownPods;
   readonly #pending = new PendingRequests<PendingRequest>();
   /** The look-ups of the names of Services, by client and request number. */
   readonly #lookups = new Map<string, PendingRequest>();
   /** By client, the look-ups of this second that found no DNS server. They have failed unless they are repeated. */
   readonly #unreachable = new Map<string, PendingRequest[]>();
-  /** The requests that their clients have given up in this second. */
+  /** The requests that their clients have given up in this second, or have noted as failed. */
   #abandoned: PendingRequest[] = [];
-  /** How many of the failures that a generator knows of are accounted for. */
-  readonly #failedByGenerator = new Map<string, number>();
+  /** The clients that note their failures, each with the lowest status that is one. */
+  readonly #noting = new Map<string, number>();
   #second = new Map<string, SecondOfService>();
 
   constructor(pods: KnownPods) {
     this.#pods = pods;
+  }
+
+  /** Handles the start of a traffic generator. Requests on demand get no notes. */
+  handleGenerator(address: string, { ratePerSecond, allow4xx }: TrafficInput): void {
+    if (ratePerSecond > 0) this.#noting.set(address, allow4xx ? 500 : 400);
+  }
+
+  handleLine(address: string, text: string, fields: unknown, atMs: number): void {
+    if (text === 'request failed') this.#handleFailedTry(address, fields as RequestNotes[typeof text], atMs);
+    else this.causes.handleLine(address, text, fields, atMs);
+  }
+
+  /** Only the last try of a request counts. */
+  #handleFailedTry(client: string, note: RequestNotes['request failed'], atMs: number): void {
+    const service = this.targets.generators.get(client);
+    if (service === undefined) return;
+    // The start of a generator may be older than the watcher.
+    this.#noting.getOrInsert(client, 400);
+    const { flow, number, lookup, failure, isLast } = note;
+    const key = `${client} ${lookup}`;
+    const sent =
+      flow === undefined
+        ? this.#lookups.get(key)
+        : (this.#pending.giveUp({ flow, exchange: number }) ?? this.#pending.giveUp({ flow }));
+    this.#lookups.delete(key);
+    if (!isLast) return;
+    const isUnsent = flow === undefined && failure !== 'dns';
+    this.#abandoned.push({ ...(sent ?? this.#requestOf(service, client, { flow: flow ?? '' }, atMs)), isUnsent });
   }
 
   /** Handles a message that a client sends beside its packets. */
@@ -112,7 +129,7 @@ export class RequestCounter {
       if (payload.kind === 'response' && payload.status >= 500) this.causes.handleError(from, payload.status, atMs);
     } else if (type === 'connection.release')
       this.#abandon(this.#pending.lastOn((message as ConnectionRelease).body.flow));
-    else if (type === 'request.abandon') this.#abandon((message as RequestAbandon).body);
+    else if (type === 'request.abandon') this.#abandon(this.#pending.find((message as RequestAbandon).body));
     else if (type === 'targets.find') this.targets.handleBalancer(message as TargetsFind);
     else if (type === 'name.resolve') {
       const lookup = message as NameResolve;
@@ -132,7 +149,7 @@ export class RequestCounter {
     this.#lookups.delete(key);
     const { addresses = [], code, isInPods } = message.body as Partial<NameResolved['body'] & NameRefused['body']>;
     if (addresses.length > 0) this.targets.handleResolved(receiver, pending.service, addresses);
-    else if (isInPods === true) return;
+    else if (isInPods === true || this.#noting.has(receiver)) return;
     else if (code !== 'UNREACHABLE') this.#count(pending, false, atMs);
     else if (this.#unreachable.get(receiver)?.push(pending) === undefined) this.#unreachable.set(receiver, [pending]);
   }
@@ -150,11 +167,12 @@ export class RequestCounter {
       return;
     }
     if (receiver !== origin) return;
-    const pending = this.#pending.take(packet);
-    if (pending === undefined || payload.kind === 'accepted') return;
     // To a program, a status of 4xx is an answer like any other. To a visitor it is not.
-    const firstError = this.targets.generators.has(origin) ? 400 : 500;
-    this.#count(pending, payload.kind === 'response' && payload.status < firstError, atMs);
+    const firstError = this.#noting.get(origin) ?? (this.targets.generators.has(origin) ? 400 : 500);
+    const isAnswered = payload.kind === 'response' && payload.status < firstError;
+    if (!isAnswered && payload.kind !== 'accepted' && this.#noting.has(origin)) return;
+    const pending = this.#pending.take(packet);
+    if (pending !== undefined && payload.kind !== 'accepted') this.#count(pending, isAnswered, atMs);
   }
 
   /**
@@ -177,9 +195,11 @@ export class RequestCounter {
 
   /** Handles a packet that was lost for good. */
   handleDropped(packet: Packet, receiver: string, atMs: number): void {
-    const pending = this.#pending.take(packet);
+    const pending = this.#pending.find(packet);
     if (pending === undefined) return;
     if (packet.payload.kind === 'request') pending.node = nodeOf(receiver) ?? pending.node;
+    if (this.#noting.has(pending.client)) return;
+    this.#pending.take(packet);
     this.#count(pending, false, atMs);
   }
 
@@ -187,12 +207,13 @@ export class RequestCounter {
   endSecond(fromMs: number, isDark: (node: string) => boolean = () => false): RequestCount[] {
     for (const pending of this.#pending.all()) {
       const patienceMs = pending.lostOn.some(isDark) ? lostAfterMs : answerTimeoutMs;
-      if (fromMs - pending.fromMs >= patienceMs) this.#abandon(pending);
+      if (fromMs - pending.fromMs >= forgottenMs) this.#pending.take(pending);
+      else if (fromMs - pending.fromMs >= patienceMs) this.#abandon(pending);
     }
     for (const [key, pending] of this.#lookups) {
       if (fromMs - pending.fromMs < answerTimeoutMs) continue;
       this.#lookups.delete(key);
-      this.#abandoned.push(pending);
+      if (!this.#noting.has(pending.client)) this.#abandoned.push(pending);
     }
     for (const pending of [this.#abandoned, ...this.#unreachable.values()].flat()) {
       pending.node = pending.lostOn.find(isDark) ?? pending.node;
@@ -200,7 +221,6 @@ export class RequestCounter {
     }
     this.#abandoned = [];
     this.#unreachable.clear();
-    this.#addUnseenFailures();
     const counts = [...this.#second].map(([service, second]): RequestCount => {
       const { answered, failed, unresolved, unreached, latency } = second;
       const tallies = { nodes: Object.fromEntries(second.nodes), callers: Object.fromEntries(second.callers) };
@@ -221,21 +241,6 @@ export class RequestCounter {
     });
     this.#second = new Map();
     return counts;
-  }
-
-  /** Counts the failures that generators know of and that no message has shown. */
-  #addUnseenFailures(): void {
-    for (const [generator, service] of this.targets.generators) {
-      const failed = this.readFailures?.(generator);
-      if (failed === undefined) continue;
-      const counted = this.#failedByGenerator.get(generator) ?? failed;
-      if (failed > counted) {
-        const second = this.#secondOf(service);
-        second.failed += failed - counted;
-        addTo(second.callers, visitors, false, failed - counted);
-      }
-      this.#failedByGenerator.set(generator, Math.max(failed, counted));
-    }
   }
 
   #begin(packet: Packet, atMs: number): PendingRequest | undefined {
@@ -265,10 +270,11 @@ export class RequestCounter {
     return { service, client, caller, flow, exchange, fromMs, node: '', lostOn: [] };
   }
 
-  /** Gives a request up. An answer that comes later is for nobody. */
-  #abandon(id: RequestId | undefined): void {
-    const pending = id && this.#pending.giveUp(id);
-    if (pending !== undefined) this.#abandoned.push(pending);
+  /** Gives a request up, unless a note will tell that. An answer that comes later is for nobody. */
+  #abandon(pending: PendingRequest | undefined): void {
+    if (pending === undefined || this.#noting.has(pending.client)) return;
+    this.#pending.giveUp(pending);
+    this.#abandoned.push(pending);
   }
 
   #secondOf(service: string): SecondOfService {
@@ -284,7 +290,7 @@ export class RequestCounter {
   }
 
   #count(request: PendingRequest, isAnswered: boolean, atMs: number): void {
-    const { service, client, caller, flow, fromMs, node, hasArrived } = request;
+    const { service, client, caller, flow, fromMs, node, hasArrived, isUnsent } = request;
     // A pod that starts may poll for others.
     if (!isAnswered && this.#pods.podOf(client)?.health === 'starting') return;
     const second = this.#secondOf(service);
@@ -296,16 +302,15 @@ export class RequestCounter {
       second.latency[bucket] = (second.latency[bucket] ?? 0) + 1;
     } else {
       second.failed++;
+      if (isUnsent) return;
       if (flow === '') second.unresolved++;
       else if (!hasArrived) second.unreached++;
-      const counted = this.#failedByGenerator.get(client);
-      if (counted !== undefined) this.#failedByGenerator.set(client, counted + 1);
     }
   }
 }
 
-function addTo(tally: Tally, key: string, isAnswered: boolean, count = 1): void {
-  tally.getOrInsertComputed(key, (): [number, number] => [0, 0])[isAnswered ? 0 : 1] += count;
+function addTo(tally: Tally, key: string, isAnswered: boolean): void {
+  tally.getOrInsertComputed(key, (): [number, number] => [0, 0])[isAnswered ? 0 : 1] += 1;
 }
 
 /** Returns whether a packet is a request, or opens the connection for one. Look-ups and keepalive pings do not count. */

@@ -56,6 +56,20 @@ test('a sentence is told a second later, though nothing follows', () => {
 });
 
 // Regression: each fault of a live cluster was told twice, as `power off node-3` and as `crash node-3`.
+test('records tell a fault once too', () => {
+  const lines: string[] = [];
+  const sentences = new RunSentences(0, ({ text }) => lines.push(text));
+  const at = { atMs: 5, clockMs: 5, host: '' };
+  const tell = (deed: object, fault: string) => {
+    sentences.handleFaultRecord({ ...at, what: 'input.entered', input: { deed } });
+    sentences.handleFaultRecord({ ...at, what: 'fault.told', fault });
+  };
+  tell({ do: 'pause', args: ['c.master.dns.0', 1000] }, 'pause c.master.dns.0 for 1000 ms');
+  tell({ do: 'tellFault', args: ['pause dns-0', { id: 'pause dns-0', is: 'begin' }] }, 'pause dns-0');
+  sentences.flush();
+  expect(lines).toEqual(['pause dns-0']);
+});
+
 test('a fault is told once, by the name that its command has', () => {
   const lines: TrackLine[] = [];
   const sentences = new RunSentences(epochMs, (line) => lines.push(line));

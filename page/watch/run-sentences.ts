@@ -1,11 +1,14 @@
 /** The sentences of a run without a story: what Events, elections and changes of objects say. */
 
 import { inPlainWords } from '../../deploy/log/actor-names.ts';
+import type { RecordedInput } from '../../engine/core/engine-input.ts';
+import type { FaultBoundary } from '../../engine/core/faults.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import { resourceOfKey } from '../../protocol/kubernetes/storage/storage-keys.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { KubernetesEvent, KubernetesObject, Pod } from '../../protocol/objects.ts';
+import type { FaultRecorded, InputEntered } from '../../protocol/trace/records.ts';
 import { slicesResource } from '../../story/play/cluster-view.ts';
 import { EventLog } from '../../story/play/event-log.ts';
 import { exitsIn } from '../../story/timeline/container-exits.ts';
@@ -30,6 +33,7 @@ export class RunSentences implements Recorder {
   readonly #addresses = new ServiceAddresses();
   /** The faults of this moment, which may still get their names. */
   #faults: { readonly what: string; readonly atMs: number; readonly isNamed: boolean }[] = [];
+  #boundary: FaultBoundary | undefined;
 
   /** `tell` receives each sentence when it is complete: similar events of a second are one. */
   constructor(epochMs: number, tell: (line: TrackLine) => void) {
@@ -78,6 +82,13 @@ export class RunSentences implements Recorder {
     this.#tellFaults(elapsedMs);
     this.#faults.push({ what, atMs: elapsedMs, isNamed });
   };
+
+  /** Does the same for records, in which the input before the words of a fault says whether they are its name. */
+  handleFaultRecord(record: InputEntered | FaultRecorded): void {
+    if (record.what === 'fault.told') this.faultReported(record.fault, record.clockMs, this.#boundary);
+    const deed = record.what === 'input.entered' ? (record.input as RecordedInput).deed : undefined;
+    this.#boundary = deed !== undefined && 'do' in deed && deed.do === 'tellFault' ? deed.args[1] : undefined;
+  }
 
   /** Tells the faults from before a time in ms since the start. */
   #tellFaults(untilMs = Number.POSITIVE_INFINITY): void {

@@ -10,6 +10,7 @@ import type { Message } from '../../protocol/message.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { PacketForward } from '../../protocol/messages/network.ts';
 import type { FastForwardSwitched, SendFailed } from '../../protocol/messages/system.ts';
+import type { TrafficInput } from '../../protocol/messages/traffic.ts';
 import type { EndpointSlice, KubernetesEvent, KubernetesObject, Node, Pod, Service } from '../../protocol/objects.ts';
 import { nodeAddress, nodeOf, podAddress, unescapeToken } from '../../protocol/subjects.ts';
 import type { FaultRecorded, InputEntered, TraceRecord } from '../../protocol/trace/records.ts';
@@ -24,10 +25,10 @@ import { PlacedMessageCounter } from './message-counter.ts';
 import { type NodeUseReader, nodeUseReader } from './node-use.ts';
 import { reasonResources, WatchedReasons } from './reasons/watched-reasons.ts';
 import { RecentKeys } from './recent-keys.ts';
-import { failureReader, RequestCounter } from './request-counter.ts';
+import { RequestCounter } from './request-counter.ts';
 import { WatchedFaults } from './watched-faults.ts';
 import { type NodePatience, WatchedNodes } from './watched-nodes.ts';
-import { WatchedPods } from './watched-pods.ts';
+import { podOrContainer, WatchedPods } from './watched-pods.ts';
 import { WatchedReplicas } from './watched-replicas.ts';
 
 /** The options of a watcher. */
@@ -36,6 +37,8 @@ export interface RunWatcherOptions extends NodePatience {
   readonly epochMs: number;
   readonly addons?: readonly AddonComponent[];
   readonly hasDnsPods?: boolean;
+  /** Set for a trace whose clients have not noted their failed requests. */
+  readonly lacksNotes?: boolean;
   /** Called with each version of a Secret, before anything that can quote it. */
   readonly onSecret?: ((secret: unknown) => void) | undefined;
 }
@@ -63,8 +66,6 @@ const watchedResources: ReadonlySet<string> = new Set([
 
 /** Matches the address of a container of a pod. */
 const containerAddress = /^[^.]+\.node\.[^.]+\.pod\.([^.]+)\.container\.[^.]+$/;
-/** Matches the address of a pod or of one of its containers. */
-const podOrContainer = /^[^.]+\.node\.[^.]+\.pod\.([^.]+)(?:\.container\.([^.]+))?$/;
 /** Matches the address of a component of a node. */
 const nodeComponentAddress = /^[^.]+\.node\.[^.]+\.([^.]+)$/;
 /** The messages with which a look-up can end. */
@@ -82,6 +83,7 @@ const deletedMax = 10_000;
 export class RunWatcher implements Recorder {
   readonly #epochMs: number;
   readonly #onSecret: RunWatcherOptions['onSecret'];
+  readonly #lacksNotes: boolean | undefined;
   readonly #collector: ChangeCollector;
   readonly #pods: WatchedPods;
   readonly #nodes: WatchedNodes;
@@ -109,12 +111,14 @@ export class RunWatcher implements Recorder {
   onWrite: ObjectWriteListener = () => {};
   #readUse: NodeUseReader | undefined;
 
-  constructor({ epochMs, addons, hasDnsPods, onSecret, ...patience }: RunWatcherOptions, sink: ChangeSink) {
+  constructor(options: RunWatcherOptions, sink: ChangeSink) {
+    const { epochMs, addons, hasDnsPods, lacksNotes, onSecret, ...patience } = options;
     this.#epochMs = epochMs;
     this.#onSecret = onSecret;
+    this.#lacksNotes = lacksNotes;
     this.#collector = new ChangeCollector(sink);
     this.#faults = new WatchedFaults(epochMs, (fault) =>
-      this.#collector.addFault({ ...fault, text: inPlainWords(this.#namePods(fault.text)) }),
+      this.#collector.addFault({ ...fault, text: inPlainWords(this.#pods.withNames(fault.text)) }),
     );
     this.#pods = new WatchedPods(this.#collector);
     this.#nodes = new WatchedNodes(this.#collector, patience);
@@ -131,10 +135,9 @@ export class RunWatcher implements Recorder {
     );
   }
 
-  /** Reads from the run itself, where it is at hand, what its records lack: the use of nodes, and some failures. */
+  /** Reads from the run itself, where it is at hand, what its records lack: the use of nodes. */
   readFrom(engine: Engine, cluster: string): void {
     this.#readUse = nodeUseReader(engine, cluster);
-    this.#requests.readFailures = failureReader(engine);
   }
 
   #podOf(container: string): ShownPod | undefined {
@@ -143,17 +146,7 @@ export class RunWatcher implements Recorder {
 
   /** Adds a sentence of what happened. */
   addLine(line: TrackLine): void {
-    this.#collector.addLine({ ...line, text: this.#namePods(line.text) });
-  }
-
-  /** Puts the names of pods where a sentence has their addresses. */
-  #namePods(text: string): string {
-    return text.replace(/[^\s,:]+/g, (word) => {
-      const [, uid = '', container] = podOrContainer.exec(word) ?? [];
-      const name = this.#pods.shown(unescapeToken(uid))?.name;
-      if (name === undefined) return word;
-      return container === undefined ? name : `container ${container} of ${name}`;
-    });
+    this.#collector.addLine({ ...line, text: this.#pods.withNames(line.text) });
   }
 
   /** Hands on what was collected until a time, in ms since the Unix epoch. `isSettled` says that no command is half done. */
@@ -204,13 +197,14 @@ export class RunWatcher implements Recorder {
     return pod && podAddress(cluster, pod.node, pod.uid);
   }
 
-  readonly spawned: NonNullable<Recorder['spawned']> = ({ address, input }, atMs) => {
+  readonly spawned: NonNullable<Recorder['spawned']> = ({ address, kind, input }, atMs) => {
     this.setProcess(address, true, atMs);
     this.#faults.handleSpawned(address, atMs);
-    if (input !== undefined && address.endsWith('.node-lifecycle-controller'))
-      this.#nodes.beginChecks(atMs - this.#epochMs);
     // What ran before the recording began comes without its input.
-    if (input !== undefined) this.#setListening(address, Number.POSITIVE_INFINITY);
+    if (input === undefined) return;
+    if (address.endsWith('.node-lifecycle-controller')) this.#nodes.beginChecks(atMs - this.#epochMs);
+    if (kind === 'traffic' && !this.#lacksNotes) this.#requests.handleGenerator(address, input as TrafficInput);
+    this.#setListening(address, Number.POSITIVE_INFINITY);
   };
 
   readonly ended: NonNullable<Recorder['ended']> = ({ address }, atMs) => {
@@ -226,7 +220,7 @@ export class RunWatcher implements Recorder {
   };
 
   readonly logged: NonNullable<Recorder['logged']> = (address, _level, text, fields, atMs) =>
-    this.#requests.causes.handleLine(address, text, fields, atMs - this.#epochMs);
+    this.#requests.handleLine(address, text, fields, this.#moveTo(atMs));
 
   readonly sent = (message: Message, atMs: number): void => {
     if (message.type === 'port.listen') this.#setListening(message.from, atMs);

@@ -2,7 +2,7 @@
 
 import type { Recorder } from '../../engine/core/recorder.ts';
 import { addToSet } from '../../protocol/multimap.ts';
-import type { ActorEvent } from '../snapshot/page-messages.ts';
+import { type ActorEvent, endEvent } from '../snapshot/page-messages.ts';
 import { groupOf } from '../snapshot/selected-address.ts';
 
 /** The transitions that are kept at least. After as many again, the older ones go. */
@@ -35,8 +35,10 @@ export class StateChanges implements Recorder {
 
   readonly spawned: NonNullable<Recorder['spawned']> = ({ address }) => void this.#endsMs.delete(address);
 
-  readonly ended: NonNullable<Recorder['ended']> = ({ address }, atMs) =>
-    void this.#endsMs.set(address, atMs - this.#epochMs);
+  readonly ended: NonNullable<Recorder['ended']> = ({ address }, atMs) => {
+    this.#endsMs.set(address, atMs - this.#epochMs);
+    this.#byActor.get(address)?.push({ atMs: atMs - this.#epochMs, is: 'transition', event: endEvent, state: null });
+  };
 
   /** Returns the transitions of an actor up to a time in ms since the start. */
   transitionsOf(address: string, atMs: number): ActorEvent[] {

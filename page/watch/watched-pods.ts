@@ -5,6 +5,7 @@ import { startingStatus } from '../../protocol/kubernetes/kinds/core/pod/pod-fac
 import { summarizePod } from '../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
 import type { SocketAddress } from '../../protocol/messages/network.ts';
 import type { Pod, Service } from '../../protocol/objects.ts';
+import { unescapeToken } from '../../protocol/subjects.ts';
 import type { PodHealth, ShownPod } from '../snapshot/cluster-change.ts';
 import type { ChangeCollector } from './change-collector.ts';
 import { RecentKeys } from './recent-keys.ts';
@@ -26,6 +27,9 @@ export interface PodPlace {
   readonly node: string;
   readonly uid: string;
 }
+
+/** Matches the address of a pod or of one of its containers. */
+export const podOrContainer = /^[^.]+\.node\.[^.]+\.pod\.([^.]+)(?:\.container\.([^.]+))?$/;
 
 /** The pods that are remembered after their end. */
 const goneMax = 10_000;
@@ -64,6 +68,16 @@ export class WatchedPods {
       this.#places.set(watched.shown.id, { node, uid: pod.metadata.uid ?? '' });
       this.#collector.placePod(watched.shown);
     } else if (before.health !== health || before.status !== status) this.#collector.changePod(watched.shown);
+  }
+
+  /** Puts the names of pods where a sentence has their addresses. */
+  withNames(text: string): string {
+    return text.replace(/[^\s,:]+/g, (word) => {
+      const [, uid = '', container] = podOrContainer.exec(word) ?? [];
+      const name = this.shown(unescapeToken(uid))?.name;
+      if (name === undefined) return word;
+      return container === undefined ? name : `container ${container} of ${name}`;
+    });
   }
 
   #setIp(ip: string, pod: Pod): void {

@@ -1,6 +1,7 @@
 /** The replicas of the control plane and their roles. */
 
 import { regionsOf } from '../../lab/runs/tracks/state-regions.ts';
+import { statesOfRegions } from '../../protocol/words/actor-words.ts';
 import type { AddonComponent } from '../../runtimes/modules/addon-module.ts';
 import { unknownRole } from '../snapshot/cluster-change.ts';
 import type { ChangeCollector } from './change-collector.ts';
@@ -113,11 +114,7 @@ export class WatchedReplicas {
   /** Nobody knows which part of a user's chart is its role, so that has all parallel regions. */
   #roleOf({ component, state }: WatchedReplica): string {
     const isUsers = this.#addons.some(({ token }) => token === component);
-    return isUsers
-      ? regionsOf(state)
-          .flatMap(({ states }) => states.slice(0, 1))
-          .join(', ')
-      : roleOf(state);
+    return isUsers ? statesOfRegions(state).join(', ') : roleOf(state);
   }
 
   #setRole(address: string, replica: WatchedReplica, role: string): void {

@@ -10,8 +10,8 @@ import type { RequestCount } from '../snapshot/cluster-change.ts';
 import { ClusterSnapshot } from '../snapshot/cluster-snapshot.ts';
 import { RunWatcher } from './run-watcher.ts';
 
-/** Plays a story. Without `hasEngine` the watcher sees only what a trace has. */
-function watch(story: object, hasEngine = false) {
+/** Plays a story. The watcher sees only what a trace has. */
+function watch(story: object) {
   const counts: RequestCount[] = [];
   const headlines = new Set<string>();
   const snapshot = new ClusterSnapshot();
@@ -23,7 +23,6 @@ function watch(story: object, hasEngine = false) {
         snapshot.apply(change);
         headlines.add(describeCluster(snapshot, change.atMs));
       });
-      if (hasEngine) watcher.readFrom(engine, 'c');
       return watcher;
     },
     end: (engine: Engine) => watcher?.flush(engine.now()),
@@ -66,17 +65,12 @@ describe('the page has the numbers of the terminal', () => {
     ['when the answer is 404', story(nothing, {}, program({ replies: [{ onPath: '/', status: 404 }] }))],
     ['behind a load balancer', story(hang, { to: 'http://203.0.113.1/' }, exposed({ type: 'LoadBalancer' }))],
     ['for a headless Service', story(hang, {}, exposed({ clusterIP: 'None' }))],
+    ['when a client backs off and sends nothing', story(noPods, { client: 'grpc' })],
+    ['when each request has several tries', story(noPods, { client: { like: 'browser', retries: 2 } })],
+    ['when the server is paused', story({ pause: { pod: { matching: 'app=web' } }, for: '20s' })],
   ])('%s', (_, fields) => {
-    for (const hasEngine of [false, true]) {
-      const { shown, measured } = watch(fields, hasEngine);
-      expect(measured.failed).toBeGreaterThan(50);
-      expect(shown).toEqual(measured);
-    }
-  });
-
-  test('when a client backs off and sends nothing, if the run itself is at hand', () => {
-    const { shown, measured } = watch(story(noPods, { client: 'grpc' }), true);
-    expect(measured.failed).toBeGreaterThan(200);
+    const { shown, measured } = watch(fields);
+    expect(measured.failed).toBeGreaterThan(50);
     expect(shown).toEqual(measured);
   });
 });

@@ -337,21 +337,21 @@ export function phraseOfWait(address: string, timer: string, { container, next, 
   return fillPhrase(phrase, (path) => fieldAt(container, path));
 }
 
-/** Names the state of an actor; empty if it has no name. Add-ons without words keep the names of their outer states. */
+/** Names the state of an actor; empty if it has no name. Add-ons without words keep the names of their states. */
 export function nameOfState(address: string, value: unknown, own: ActorWords = {}): string {
   const builtIn = wordsAt(address);
   const named = Object.entries((builtIn ?? own).states ?? {}).find(([path]) => isActive(value, path.split('.')));
-  return named?.[1] ?? (builtIn === undefined && own.states === undefined ? outerStatesOf(value).join(', ') : '');
+  return named?.[1] ?? (builtIn === undefined && own.states === undefined ? statesOfRegions(value).join(', ') : '');
 }
 
-/** Returns the outermost state, or that of each parallel region. */
-function outerStatesOf(value: unknown): string[] {
+/** Returns the active state of each parallel region, with the states inside of it: `trying › holding`. */
+export function statesOfRegions(value: unknown): string[] {
   if (typeof value === 'string') return [value];
   const parts = Object.entries(value ?? {});
-  const [name = '', inner] = parts[0] ?? [];
-  if (parts.length === 1)
-    return Object.keys(Object(inner)).length > 1 && typeof inner === 'object' ? outerStatesOf(inner) : [name];
-  return parts.flatMap(([, below]) => outerStatesOf(below));
+  if (parts.length !== 1) return parts.flatMap(([, below]) => statesOfRegions(below));
+  const [name, inner] = parts[0]!;
+  const below = statesOfRegions(inner);
+  return below.length > 1 ? below : [[name, ...below].join(' › ')];
 }
 
 function isActive(value: unknown, [name, ...inner]: readonly string[]): boolean {

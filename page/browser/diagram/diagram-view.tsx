@@ -8,7 +8,8 @@ import { DiagramBar } from './diagram-bar.tsx';
 import { DiagramGrid } from './diagram-grid.tsx';
 import { useDiagramLoading } from './diagram-loading.ts';
 import { changeDiagram, rowDetails, selectedKey, shownDiagram } from './diagram-state.ts';
-import { asMermaid, withFaults } from './diagram-words.ts';
+import { asMermaid } from './diagram-words.ts';
+import { withFaults } from './fault-notes.ts';
 import { type LaneGroup, layOutLanes } from './lane-layout.ts';
 import { RowPanel } from './row-panel.tsx';
 
@@ -34,7 +35,7 @@ export function DiagramView() {
         {answer === undefined && <p>Reading the messages…</p>}
         {answer !== undefined && 'error' in answer && <p role="alert">{answer.error}</p>}
         {isWatched && <p>A live cluster is recorded while this view is open, and for a minute after you leave it.</p>}
-        {diagram !== undefined && <Caveats diagram={diagram} />}
+        {diagram !== undefined && <Caveats diagram={diagram} hasRows={rows.length > 0} />}
       </div>
       {rows.length > 0 && <DiagramGrid rows={rows} diagram={diagram!} layout={layout} toggle={toggle} />}
       {diagram !== undefined && details !== undefined && <RowPanel details={details} />}
@@ -43,13 +44,23 @@ export function DiagramView() {
 }
 
 /** Says what the diagram lacks. */
-function Caveats({ diagram: { lanes, caveats, cutAtMs, readUntilMs } }: { diagram: ShownDiagram }) {
+function Caveats({
+  diagram: { lanes, caveats, cutAtMs, readUntilMs },
+  hasRows,
+}: {
+  diagram: ShownDiagram;
+  hasRows: boolean;
+}) {
   const { lacks } = run.value ?? {};
   const { fromMs } = diagramPlace.value ?? {};
   return (
     <>
       {lanes.length === 0 && readUntilMs === undefined && (
-        <p>No message matches. Choose a pod, a node or a Service in the cluster, or enter another subject above.</p>
+        <p>
+          {hasRows
+            ? 'No message has followed.'
+            : 'No message matches. Choose a pod, a node or a Service in the cluster, or enter another subject above.'}
+        </p>
       )}
       {[...caveats, lacks].map((text) => text && <p key={text}>{text}</p>)}
       {fromMs !== undefined && (

@@ -1,16 +1,8 @@
-/** The names of lanes, the rows of waits and faults, and the whole diagram as text for Mermaid. */
+/** The names of lanes, the rows of waits, and the whole diagram as text for Mermaid. */
 
-import { isAddress, nodeOf, unescapeToken } from '../../../protocol/subjects.ts';
+import { unescapeToken } from '../../../protocol/subjects.ts';
 import { type DiagramArrow, type DiagramNote, mermaidLines } from '../../../replay/export/sequence-diagram.ts';
-import type { ShownFault } from '../../snapshot/cluster-change.ts';
-import type {
-  ActorLane,
-  DiagramRow,
-  EventRow,
-  NoteRow,
-  ShownDiagram,
-  WaitRow,
-} from '../../snapshot/diagram-requests.ts';
+import type { ActorLane, DiagramRow, EventRow, NoteRow, WaitRow } from '../../snapshot/diagram-requests.ts';
 import { narrowPage } from '../element-size.ts';
 import { describeActor } from '../panel/actor-names.ts';
 import { formatTime } from '../words.ts';
@@ -54,34 +46,6 @@ export function sentenceOf(row: WaitRow | NoteRow): string {
   if (row.is !== 'wait') return row.text;
   const duration = formatExactDuration(row.forMs * 1000);
   return row.actor === undefined ? `${duration} later` : `${duration}: ${subjectOfLane(row.actor)} ${row.text}`;
-}
-
-/** Adds the faults that are in force at some time between the first and the last row, and their ends; not those of other pods. */
-export function withFaults({ rows, otherPods }: ShownDiagram, faults: Iterable<ShownFault>): DiagramRow[] {
-  const firstMs = rows[0]?.atMs ?? Number.NaN;
-  const lastMs = rows.at(-1)?.atMs ?? Number.NaN;
-  const moments: NoteRow[] = [];
-  for (const { text: told, fromMs, toMs = Number.POSITIVE_INFINITY } of faults) {
-    if (!(fromMs <= lastMs && toMs >= firstMs - 1)) continue;
-    const text = told.replace(/[^\s,:]+/g, nameOfTarget);
-    if (text.split(/[\s,:/]+/).some((word) => otherPods.includes(word))) continue;
-    moments.push({ is: 'fault', atMs: fromMs, text: `Fault: ${text}` });
-    if (toMs > fromMs && toMs <= lastMs) moments.push({ is: 'fault', atMs: toMs, text: `End of the fault: ${text}` });
-  }
-  moments.sort((a, b) => a.atMs - b.atMs);
-  return rows.flatMap((row): DiagramRow[] => {
-    const later = moments.findIndex(({ atMs }) => atMs > row.atMs + 0.0005);
-    const due = moments.splice(0, later < 0 ? moments.length : later);
-    if (row.is !== 'wait' || due.length === 0) return [...due, row];
-    // A wait stands before what happens during it. A mere "5 s later" would be wrong there.
-    return row.actor === undefined ? due : [{ ...row, atMs: due[0]!.atMs }, ...due];
-  });
-}
-
-/** Names the actor that a fault has hit. Any other word stays as it is. */
-function nameOfTarget(address: string): string {
-  const isActor = /^[^.]+\.(master|node)\./.test(address) && isAddress(address);
-  return isActor ? subjectOfLane({ address, pod: '', host: '', machine: nodeOf(address) ?? '' }) : address;
 }
 
 /** Writes the rows and columns as they are shown. */

@@ -2,6 +2,7 @@
 
 import { playedStory, playStory } from '../share/played-story.ts';
 import { type OpenFile, openFiles } from './open-files.ts';
+import { partsOf } from './story-parts.ts';
 
 /** Opens the story that is played, with its files, now and whenever another one is. Returns a function that ends it. */
 export function openStory(): () => void {
@@ -11,7 +12,7 @@ export function openStory(): () => void {
     const texts = [[story.name, story.text], ...Object.entries(story.files)] as const;
     const played = texts.map(([name, text], i): OpenFile => {
       const edited = before.find((file) => file.name === name && file.isEdited);
-      return { name, text, role: i === 0 ? 'story' : 'part', ...edited, usedText: text };
+      return { name, text, ...edited, role: i === 0 ? 'story' : 'part', usedText: text };
     });
     const others = before.filter(({ name }) => !played.some((file) => file.name === name));
     const isOwn = ({ role, isEdited }: OpenFile) => isEdited || role === 'manifest' || role === 'answer';
@@ -24,9 +25,8 @@ export function playFiles(shown: Pick<OpenFile, 'name'>): void {
   const stories = openFiles.value.filter(({ role }) => role === 'story');
   const story = stories.find(({ name }) => name === shown.name) ?? stories[0];
   if (story === undefined) return;
-  const parts = openFiles.value.filter(({ role }) => role === 'part');
-  const files = Object.fromEntries(parts.map(({ name, text }) => [name, text]));
   const { name, text } = story;
+  const files = partsOf(text, openFiles.value);
   const { seed, variant } = playedStory.value ?? {};
   // The variant may have been deleted, and another story has its own.
   const keepsVariant = name === playedStory.value?.name && text.includes(`${variant}:`);

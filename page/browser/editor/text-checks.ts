@@ -5,6 +5,7 @@ import type { CheckedTexts, EditingRequest, FoundMistake } from '../../editing/e
 import type { Suggestions } from '../../editing/suggested-words.ts';
 import { request } from '../viewer.ts';
 import { type OpenFile, openFiles } from './open-files.ts';
+import { partsOf } from './story-parts.ts';
 
 /** How long nothing must be typed before the texts are checked, in ms. */
 const restMs = 400;
@@ -31,13 +32,13 @@ export function beginChecks(): () => void {
 
 /** Returns what is wrong with files, and which objects are in the manifests among them. */
 export async function checkFiles(files: readonly Pick<OpenFile, 'name' | 'text' | 'role'>[]): Promise<CheckedTexts> {
-  const textsOf = (...roles: OpenFile['role'][]) =>
-    Object.fromEntries(files.filter(({ role }) => roles.includes(role)).map(({ name, text }) => [name, text]));
   const story = files.find(({ role }) => role === 'story');
+  const parts = partsOf(story?.text ?? '', files);
+  const others = files.filter(({ name, role }) => role !== 'story' && !Object.hasOwn(parts, name));
   const wanted: EditingRequest = {
     do: 'check',
-    ...(story !== undefined && { story: { name: story.name, text: story.text, files: textsOf('part') } }),
-    manifests: textsOf('manifest', 'answer'),
+    ...(story !== undefined && { story: { name: story.name, text: story.text, files: parts } }),
+    manifests: Object.fromEntries(others.map(({ name, text }) => [name, text])),
   };
   return (await request(wanted)) as CheckedTexts;
 }

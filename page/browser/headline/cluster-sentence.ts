@@ -13,8 +13,11 @@ const electionMs = 2_000;
 /** The page and the cluster do not measure a node's silence from quite the same moment, in ms. */
 const reactionMs = 5_000;
 
-/** Describes a cluster at a moment, in ms since the start of the run. The first that applies is what matters most. */
-export function describeCluster(cluster: DescribedCluster, atMs: number): string {
+/**
+ * Describes a cluster at a moment, in ms since the start of the run. The first that applies is what matters most.
+ * `failedClaim` is an expectation that has just failed: the cluster is not called healthy then.
+ */
+export function describeCluster(cluster: DescribedCluster, atMs: number, failedClaim?: string): string {
   if (isStarting(cluster)) return 'The cluster is starting';
   const failures = describeFailures(cluster, atMs);
   const cause =
@@ -25,7 +28,8 @@ export function describeCluster(cluster: DescribedCluster, atMs: number): string
   if (cause !== undefined) return failures === undefined ? cause : `${cause}; ${failures}`;
   const trouble =
     describeControllers(cluster, atMs) ?? describeUnreadyPods(cluster, atMs) ?? describeDeadReplicas(cluster);
-  if (failures === undefined) return trouble ?? describeHealth(cluster, atMs);
+  const claim = failedClaim && `“${failedClaim}” does not hold`;
+  if (failures === undefined) return trouble ?? claim ?? describeHealth(cluster, atMs);
   const { ready, starting } = cluster.podCounts;
   const isRiddle = trouble === undefined && cluster.reasons.size === 0 && ready > 0 && starting === 0;
   return `${failures.charAt(0).toUpperCase()}${failures.slice(1)}${isRiddle ? ', though all pods are ready' : ''}`;
@@ -160,7 +164,7 @@ function describeDeadReplicas({ replicas }: DescribedCluster): string | undefine
 }
 
 /** Describes a cluster in which nothing is wrong. */
-function describeHealth({ nodes, podCounts, requests, faults }: DescribedCluster, atMs: number): string {
+function describeHealth({ nodes, podCounts, replicas, requests, faults }: DescribedCluster, atMs: number): string {
   const { ready, starting } = podCounts;
   const joining = [...nodes.values()].filter((node) => isJoining(node, atMs));
   if (joining.length > 0) return `${nameNodes(joining)} ${joining.length === 1 ? 'is' : 'are'} joining the cluster`;
@@ -169,6 +173,9 @@ function describeHealth({ nodes, podCounts, requests, faults }: DescribedCluster
   const nodeCount = `${allNodes} ${nodes.size === 1 ? 'is' : 'are'} ready`;
   if (starting > 0)
     return `${nodeCount}; ${starting === 1 ? 'a pod is starting' : `${formatCount(starting)} pods are starting`}`;
+  const own = [...replicas.values()].filter(({ address }) => addonAt(address) !== undefined);
+  const addons = [...new Set(own.map(({ component }) => programs[component] ?? component))];
+  if (ready === 0 && own.length > 0) return `${listWords(addons)} ${addons.length === 1 ? 'is' : 'are'} running`;
   if (ready === 0) return `${nodeCount}, and nothing is running on ${nodes.size === 1 ? 'it' : 'them'} yet`;
   const pods = ready === 1 ? 'the pod' : `${formatCount(ready)} pods`;
   const all = `${allNodes} and ${pods}`;

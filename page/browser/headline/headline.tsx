@@ -1,11 +1,15 @@
 /** The headline of the page: what matters most now, and below it what has led to it. */
 
 import { useRef } from 'preact/hooks';
-import { outcome } from '../outcome/run-outcome.ts';
+import { hasVerdict } from '../outcome/outcome-offers.ts';
+import { isOutcomeClosed, judgementsOf, outcome } from '../outcome/run-outcome.ts';
 import { showUnready } from '../reasons/unready-list.tsx';
 import { connectionState, isMoving, playhead, run, shownMs, snapshotVersion, track, trackVersion } from '../viewer.ts';
 import { describeLine, formatTime } from '../words.ts';
 import { describeCluster } from './cluster-sentence.ts';
+
+/** For how long a failed expectation is news, in ms. */
+const newsMs = 3000;
 
 /** Matches durations, which change all the time. */
 const durations = /(?<!\d)\d+ (?:s|min|h)\b/g;
@@ -18,8 +22,13 @@ export function Headline() {
   const chapter = past.findLast(({ weight }) => weight === 'chapter');
   // A story begins with its question. What the viewer breaks after that says more.
   const fault = chapter?.atMs === 0 ? past.findLast(({ who }) => who === 'fault') : undefined;
-  const last = fault ?? chapter ?? past.at(-1);
-  const now = describeCluster(playhead.snapshot, shownMs.value);
+  const judged = hasVerdict() ? judgementsOf(outcome.value!) : [];
+  const failed = judged.find(({ holds, atMs }) => !holds && shownMs.value >= atMs && shownMs.value < atMs + newsMs);
+  const line = fault ?? chapter ?? past.at(-1);
+  // The open verdict below has the story's own line on that failure.
+  const isRepeated = line?.who === 'story' && line.atMs === failed?.atMs && !isOutcomeClosed.value;
+  const last = isRepeated ? undefined : line;
+  const now = describeCluster(playhead.snapshot, shownMs.value, failed?.expected);
   if (connectionState.value === 'refused')
     return (
       <header class="headline" aria-live="assertive">

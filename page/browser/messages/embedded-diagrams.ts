@@ -28,7 +28,9 @@ async function openDiagrams(): Promise<RunDiagrams> {
   const failures = await readEmbedded<EmbeddedFailureMessages>('failure-messages');
   const records = new EmbeddedRecords(events, contentReader());
   const places = new ActorPlaces(events.index.places);
-  return new RunDiagrams({ records, beginMs: 0, failure: (kind, number) => failures[kind][number] }, places);
+  const diagrams = new RunDiagrams({ records, beginMs: 0, failure: (kind, number) => failures[kind][number] }, places);
+  diagrams.setFaults(events.index.faults);
+  return diagrams;
 }
 
 /** Returns a function that reads the content of an event. It keeps the last few blocks of contents unpacked. */

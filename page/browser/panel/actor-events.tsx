@@ -1,6 +1,6 @@
 /** The last transitions and messages of the selected actor. */
 
-import type { ActorEvent } from '../../snapshot/page-messages.ts';
+import { type ActorEvent, endEvent } from '../../snapshot/page-messages.ts';
 import { describeEvent, describeState, describeTransition } from '../../snapshot/state-text.ts';
 import { showDiagram } from '../diagram/diagram-state.ts';
 import { actorReport, run, select, shownMs } from '../viewer.ts';
@@ -49,12 +49,14 @@ export function ActorEvents() {
 }
 
 export function Transition({ event, before }: { event: ActorEvent; before: ActorEvent | undefined }) {
+  const isFirst = before === undefined || before.event === endEvent;
+  const change = isFirst ? describeState(event.state) : describeTransition(before.state, event.state);
+  const hasEnded = event.event === endEvent;
   return (
     <li>
       <time>{formatTime(event.atMs)}</time>
       <p>
-        <b>{before === undefined ? describeState(event.state) : describeTransition(before.state, event.state)}</b>{' '}
-        <small>{before === undefined ? '' : describeEvent(event.event)}</small>
+        <b>{hasEnded ? 'ended' : change}</b> <small>{isFirst || hasEnded ? '' : describeEvent(event.event)}</small>
       </p>
     </li>
   );

@@ -75,7 +75,7 @@ export function ChartView({ drawing, position, isFullSize = false }: ChartViewPr
       viewBox={`0 0 ${width} ${height}`}
       {...(isFullSize && { width: width * fullScale, height: height * fullScale })}
       role="img"
-      aria-label={[...active].join(', ')}
+      aria-label={isOver ? 'no active state' : [...active].join(', ')}
     >
       <defs>
         <marker

@@ -1,6 +1,6 @@
 /** What is known of the selected thing: facts, pods or requests, transitions, messages, and how to break it. */
 
-import type { ComponentChildren } from 'preact';
+import { type ComponentChildren, Fragment } from 'preact';
 import type { ShownPod } from '../../snapshot/cluster-change.ts';
 import { isPodOf } from '../../snapshot/service-calls.ts';
 import type { Selection } from '../address-state.ts';
@@ -43,8 +43,10 @@ export function SelectionDetails({ selected }: { selected: Selection }) {
         <MessagesButton selected={selected} />
       </section>
       <Why selected={selected} />
-      <ActiveFaults selected={selected} />
-      <actingParts.BreakIt selected={selected} />
+      <Fragment key={JSON.stringify({ ...selected, part: undefined })}>
+        <ActiveFaults selected={selected} />
+        <actingParts.BreakIt selected={selected} />
+      </Fragment>
       {selected.is === 'pod' && <PodLogs />}
       <ActorChoice />
       <ActivitySection />

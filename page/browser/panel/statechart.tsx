@@ -3,7 +3,7 @@
 import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import { hollowNodeKind } from '../../../protocol/hollow-nodes.ts';
-import type { ShownComponent } from '../../snapshot/page-messages.ts';
+import { endEvent, type ShownComponent } from '../../snapshot/page-messages.ts';
 import { activePaths } from '../../snapshot/state-text.ts';
 import { addonAt } from '../shown-addons.ts';
 import { actorReport, shownMs } from '../viewer.ts';
@@ -20,14 +20,15 @@ function chartOfActor(): ShownChart | undefined {
   if (address === undefined) return undefined;
   const { name } = describeActor(address);
   const past = events.filter(({ is, atMs }) => is === 'transition' && atMs <= shownMs.value);
-  const last = past.at(-1);
-  const before = past.at(-2);
+  const isOver = past.at(-1)?.event === endEvent;
+  const last = past.at(isOver ? -2 : -1);
+  const before = isOver ? undefined : past.at(-2);
   const drawing = drawingOfActor(
     address,
     events.map(({ state }) => state),
   );
   if (drawing === undefined || last === undefined) return undefined;
-  const position = { active: activePaths(last.state), left: activePaths(before?.state), event: last.event };
+  const position = { active: activePaths(last.state), left: activePaths(before?.state), event: last.event, isOver };
   return { title: name, drawing, position };
 }
 
@@ -67,6 +68,7 @@ export function StatechartSection() {
           Enlarge
         </button>
       </h3>
+      {chart.position.isOver && <p class="wrong">It is not running, so no state is active.</p>}
       <PanelChart {...chart} />
     </section>
   );

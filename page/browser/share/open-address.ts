@@ -103,7 +103,7 @@ function play(worker: Worker, run: AddressedRun, atMs?: number, liveMs?: number)
   const { story, seed = '1', variant, inputs } = run;
   if (playedStory.value !== undefined) beginAnew();
   const files = typeof story === 'string' ? shippedStory(story) : story;
-  playedStory.value = { ...files, seed, variant };
+  playedStory.value = { ...files, seed, variant, isShipped: typeof story === 'string' };
   goesOnFromMs = atMs === undefined ? liveMs : undefined;
   // The cluster stops at whole ms.
   const toMs = atMs === undefined ? liveMs : Math.ceil(atMs);

@@ -8,6 +8,8 @@ import { formatRun } from './run-address.ts';
 /** A story with the seed and the variant that it is played with. */
 export interface PlayedStory extends StoryFiles {
   readonly seed: string;
+  /** Whether it is one of the site's experiments, unedited. */
+  readonly isShipped?: boolean;
   /** Undefined for the story as it is written. */
   readonly variant?: string | undefined;
 }

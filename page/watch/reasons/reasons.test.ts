@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from 'vitest';
 import type { KubernetesEvent, Node, Pod } from '../../../protocol/objects.ts';
-import { explainPod } from '../../../protocol/reasons/pod-reason.ts';
 import type { ShownNode } from '../../snapshot/cluster-change.ts';
 import { KnownObjects } from './known-objects.ts';
+import { explainUnreadyPod } from './unready-pod.ts';
 
 const epochMs = Date.UTC(2026, 0, 1);
 const startedAt = '2026-01-01T00:00:00Z';
@@ -57,7 +57,7 @@ function explain({ spec, status, metadata, container, events = [] }: Given): str
     const event = { metadata: { name: `${i}` }, involvedObject: { uid: 'u' }, lastTimestamp: startedAt };
     objects.addEvent({ ...event, type, reason, message, count } as unknown as KubernetesEvent);
   }
-  return explainPod(pod, objects).text;
+  return explainUnreadyPod(pod, objects).text;
 }
 
 const unplaced = (message: string, spec = {}): Given => ({
@@ -288,4 +288,22 @@ describe('a pod says why it is not ready', () => {
   test.each(cases.map(([given, text]) => ({ given, text })))('$text', ({ given, text }) => {
     expect(explain(given)).toBe(text);
   });
+});
+
+test.each([
+  ['has not been ready since', startedAt, 2, /^Its container exited with code 1, and was restarted once$/],
+  [
+    'goes on failing its probe',
+    startedAt,
+    9,
+    /^Its container exited with code 1.*: now its readiness probe has failed 9/,
+  ],
+  ['was ready in between', '2026-01-01T00:00:40Z', 2, /^Its readiness probe has failed 2 times/],
+])('a restarted container that %s', (_, lastTransitionTime, count, text) => {
+  const state = { running: { startedAt } };
+  const status = {
+    conditions: [{ type: 'ContainersReady', status: 'False', lastTransitionTime }],
+    containerStatuses: [{ name: 'web', restartCount: 1, state, lastState: { terminated: { exitCode: 1 } } }],
+  };
+  expect(explain({ status, events: [['Unhealthy', 'Readiness probe failed: no', count]] })).toMatch(text);
 });

@@ -4,7 +4,6 @@ import { createdEvent } from '../../../protocol/kubernetes/kinds/events/event-v1
 import type { Message } from '../../../protocol/message.ts';
 import type { ObjectCreate, ObjectPatch } from '../../../protocol/messages/api.ts';
 import type { EndpointSlice, KubernetesEvent, KubernetesObject, Pod, Service } from '../../../protocol/objects.ts';
-import { explainPod } from '../../../protocol/reasons/pod-reason.ts';
 import type { Reason } from '../../../protocol/reasons/reason.ts';
 import { explainService } from '../../../protocol/reasons/service-reason.ts';
 import { explainWorkload, type WorkloadReason, workloadResources } from '../../../protocol/reasons/workload-reason.ts';
@@ -13,6 +12,7 @@ import type { ChangeCollector } from '../change-collector.ts';
 import { BlockedEvictions } from './blocked-evictions.ts';
 import { KnownObjects, type WatchedFacts } from './known-objects.ts';
 import { describeEvents, sinceOf } from './shown-events.ts';
+import { explainUnreadyPod } from './unready-pod.ts';
 
 /** What a watcher tells about its run. */
 export interface ReasonOptions extends WatchedFacts {
@@ -163,7 +163,7 @@ export class WatchedReasons {
   #reasonOf(resource: string, object: KubernetesObject, shown: ShownPod | undefined): WorkloadReason | undefined {
     if (resource === 'pods') {
       const isWell = shown === undefined || shown.health === 'ready' || shown.health === 'completed';
-      return isWell ? undefined : explainPod(object as Pod, this.#objects);
+      return isWell ? undefined : explainUnreadyPod(object as Pod, this.#objects);
     }
     if (resource === 'services') {
       const { namespace } = object.metadata;
@@ -179,7 +179,7 @@ export class WatchedReasons {
       if (resource !== 'pods') continue;
       const pod = this.#objects.find(resource, namespace, name) as Pod | undefined;
       const isOwn = pod?.metadata.ownerReferences?.some((owner) => owner.name === replicaSet) === true;
-      if (pod !== undefined && isOwn) return explainPod(pod, this.#objects);
+      if (pod !== undefined && isOwn) return explainUnreadyPod(pod, this.#objects);
     }
     return undefined;
   }

@@ -245,7 +245,7 @@ function reportResult(
   return exitCodeOf[verdictOf(outcome)];
 }
 
-/** Explains the expectations that have failed. */
+/** Explains the claims that have failed. */
 function explainFailure(
   script: PreparedStory,
   outcome: RunOutcome,
@@ -260,7 +260,7 @@ function explainFailure(
   }
   const hasMessages =
     trace !== undefined && recording?.level !== 'inputs' && statSync(trace, { throwIfNoEntry: false })?.isFile();
-  const causes = hasMessages ? explainRecorded(trace, outcome) : explainStory(script);
+  const causes = hasMessages ? explainRecorded(trace, outcome) : explainStory(script, outcome);
   const [first] = causes;
   const isOpen = !first?.trigger.length && Boolean(script.story.story?.length);
   return {

@@ -18,24 +18,20 @@ import type { ProgramPanic } from '../../protocol/evidence.ts';
 import { describeLoss } from '../../protocol/files/power-cut.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
 import { mergeAssertions, type ProgramAssertion } from '../../protocol/program-assertions.ts';
+import { answerLines } from '../../protocol/reasons/answer-lines.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { formatElapsed, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { explainStoryFile } from '../../replay/why/explain-run.ts';
 import { type AssumptionSummary, commonAssumptions, linesOf } from '../../story/assumptions/assumption.ts';
-import { clientsServed, serviceKept } from '../../story/invariants/cluster/clients.ts';
+import { unquotedCrashes } from '../../story/failed-claims.ts';
+import { serviceKept } from '../../story/invariants/cluster/clients.ts';
 import type { IncompleteRun } from '../../story/outcome.ts';
 import { describePanic } from '../../story/play/warnings/panics.ts';
 import { printAssertions } from '../../story/report/assertion-lines.ts';
 import { printAssumptions } from '../../story/report/assumption-lines.ts';
 import { printIncomplete, withoutCauses } from '../../story/report/incomplete-lines.ts';
-import {
-  printCallCounts,
-  printCalls,
-  printCrashLogs,
-  printWarnings,
-  printWhy,
-} from '../../story/report/warning-lines.ts';
+import { printCallCounts, printCalls, printCrashLogs, printWarnings } from '../../story/report/warning-lines.ts';
 import { StatusLine, type StatusOutput } from './status-line.ts';
 
 /** The limits of an exploration: its time, and the number of runs. */
@@ -173,30 +169,34 @@ function printCaveats(output: TextOutput, { trial }: DistinctFailure): void {
 /** A larger run is not played again for the report. With servers in Go, that would take minutes. */
 const explainedMessagesMax = 100_000;
 
-/** Prints what the programs have said and lost; where none has crashed, also what the cluster can tell. */
+/** Prints the account of a finding, what its pods have lost, and what they have said beside that account. */
 function printEvidence(output: TextOutput, { reason, trial, file, candidate }: StoredFinding): void {
   const { histories = [], violations } = trial;
+  const causes = trial.messages > explainedMessagesMax ? [] : explainStoryFile(file, { isWatched: true });
+  // The claim, its calls and the faults stand above, also where no chain in the trace leads back to these.
+  const accounts = causes
+    .map((answer) => answerLines({ ...answer, history: [] }, output.width, candidate.schedule.length === 0))
+    .filter((lines) => lines.length > 0);
   const hasCalls = violations.some(({ invariant, calls }) => invariant === reason.group && calls !== undefined);
   const panic = histories.flatMap(({ panics = [] }) => panics).find((one) => reason.what.includes(describePanic(one)));
-  const crashLogs = (trial.crashLogs ?? []).filter(({ pod }) => pod !== panic?.pod);
-  const hasSpoken = (pod: string) => pod === panic?.pod || crashLogs.some((one) => one.pod === pod);
+  const crashLogs = unquotedCrashes(trial.crashLogs, causes).filter(({ pod }) => pod !== panic?.pod);
+  const hasLog = causes.some(({ log = [], exception = [] }) => log.length + exception.length > 0);
+  const hasSpoken = (pod: string) => hasLog || pod === panic?.pod || crashLogs.some((one) => one.pod === pod);
   const servers = histories
     .filter(({ hasClients }) => !(hasClients && hasCalls))
     .filter(({ pod, lines, losses }) => losses.length > 0 || (lines.length > 0 && !hasSpoken(pod)))
     .sort((a, b) => Number(b.isUnready) - Number(a.isUnready) || b.losses.length - a.losses.length);
-  const hasOwnCrash = histories.some(({ pod, lines }) => lines.length > 0 && hasSpoken(pod));
-  const isExplained = hasOwnCrash || hasCalls || [clientsServed.name, serviceKept.name].includes(reason.group);
-  const causes = isExplained || trial.messages > explainedMessagesMax ? [] : explainStoryFile(file);
-  if (panic !== undefined || crashLogs.length + servers.length + causes.length > 0) output.print('');
-  // The faults stand above, also where no chain in the trace leads back to them.
-  printWhy(output, { causes }, candidate.schedule.length === 0);
-  if (panic !== undefined) printStack(output, panic);
+  if (panic !== undefined || crashLogs.length + servers.length + accounts.length > 0) output.print('');
+  for (const line of accounts.flatMap((lines) => [...lines, ''])) output.print(line);
+  if (panic !== undefined && !causes.some(({ exception }) => exception?.length)) printStack(output, panic);
   printCrashLogs(output, crashLogs);
-  for (const history of servers.slice(0, podsMax)) printHistory(output, history, candidate.schedule[0]?.atMs ?? 0);
+  for (const history of servers.slice(0, podsMax))
+    printHistory(output, hasLog ? { ...history, lines: [] } : history, candidate.schedule[0]?.atMs ?? 0);
 }
 
 function printStack(output: TextOutput, { pod, stack }: ProgramPanic): void {
   const { print } = textOnly(output);
+  if (stack.length === 0) return;
   for (const line of [`The stack of the panic in pod/${pod}:`, ...stack.map((frame) => `  ${frame}`), '']) print(line);
 }
 

@@ -2,20 +2,22 @@
 
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
-import { plural } from '../../protocol/text/counts.ts';
+import { newClaimsOf } from '../../protocol/reasons/answer-lines.ts';
 import { explainRerunError } from '../../replay/rerun/other-troupe.ts';
 import type { RecordedRun } from '../../replay/rerun/recorded-run.ts';
+import { joinAlike } from '../../replay/why/answers.ts';
 import type { FailedRequests } from '../../replay/why/failed-requests.ts';
 import { InputReruns } from '../../replay/why/reruns/input-reruns.ts';
-import type { RerunPlan } from '../../replay/why/reruns/reruns.ts';
+import type { RerunBudget } from '../../replay/why/reruns/rerun-budget.ts';
+import type { RerunPlan, Reruns } from '../../replay/why/reruns/reruns.ts';
 import { StoryReruns } from '../../replay/why/reruns/story-reruns.ts';
-import { symptomTester, type TestedAnswer } from '../../replay/why/reruns/tested-answers.ts';
+import { budgetFor, symptomTester, type TestedAnswer } from '../../replay/why/reruns/tested-answers.ts';
 import { describePlan } from '../../replay/why/reruns/trial-words.ts';
 import { trySettings } from '../../replay/why/settings/setting-trials.ts';
 import { describeChanges, type SettingsAnswer, settingsAnswerOf } from '../../replay/why/settings/setting-words.ts';
 import { symptomsOfStory } from '../../replay/why/symptoms/story-symptoms.ts';
 import { type Symptom, untestedAnswerOf } from '../../replay/why/symptoms/symptom.ts';
-import { printLine, printProgress } from '../shared/terminal.ts';
+import { printProgress } from '../shared/terminal.ts';
 import { AnswerPrinter } from './why-printer.ts';
 import { rerunsOf } from './why-reruns.ts';
 
@@ -33,7 +35,7 @@ export interface WhyInquiry {
   readonly symptoms: readonly Symptom[];
   /** The run to repeat, if any. */
   readonly run: RecordedRun | undefined;
-  /** Whether the failed expectations of its story are symptoms too. */
+  /** Whether the failed claims of its story are symptoms too. */
   readonly isOfWholeRun?: boolean;
   /** Adds further proofs to an answer. */
   readonly addProof?: ((answer: TestedAnswer) => TestedAnswer) | undefined;
@@ -49,81 +51,76 @@ interface OpenAnswer {
 export function answerSymptoms(inquiry: WhyInquiry, options: WhyOptions): TestedAnswer[] {
   const { failed, symptoms, run, isOfWholeRun, addProof } = inquiry;
   const printer = options.json ? undefined : new AnswerPrinter();
-  const shown = options.all || options.json ? symptoms : symptoms.slice(0, answersMax);
   try {
-    const found: OpenAnswer[] =
-      run !== undefined && (shown.length > 0 || isOfWholeRun)
-        ? testSymptoms(run, { ...inquiry, symptoms: shown }, options)
-        : shown.map((symptom) => ({ answer: untestedAnswerOf(failed.facts, symptom) }));
-    const answers = found.map((open) => {
+    const reruns = run !== undefined && (symptoms.length > 0 || isOfWholeRun) ? rerunsOf(run, failed) : undefined;
+    const { outcome, failedSteps = [] } = reruns?.recorded ?? {};
+    const ofClaims = isOfWholeRun && outcome ? symptomsOfStory(failed, outcome, failedSteps[0]) : [];
+    const others = symptoms.filter((symptom) => !isAmong(symptom, ofClaims));
+    const shownCount = options.all || options.json ? others.length : ofClaims.length > 0 ? 0 : answersMax;
+    const shown = others.slice(0, shownCount);
+    const found =
+      run === undefined || reruns === undefined
+        ? shown.map((symptom): OpenAnswer => ({ answer: untestedAnswerOf(failed.facts, symptom) }))
+        : testSymptoms({ run, reruns, failed, ofClaims, others: shown }, options);
+    const claims = newClaimsOf(found.map(({ answer }) => answer));
+    const answers = found.map((open, i) => {
       const answer = addProof?.(open.answer) ?? open.answer;
-      printer?.print(answer);
+      printer?.print(answer, claims[i]);
       const settings = open.findSettings?.();
       printer?.finish(settings);
       return { ...answer, ...(settings && { settings }) };
     });
-    if (symptoms.length > shown.length)
-      printLine(`--all prints ${plural(symptoms.length - shown.length, 'more answer', 'more answers')}.`);
+    printer?.printRest(others.slice(shownCount).map(({ answer }) => answer));
     return answers;
   } catch (error) {
     throw run !== undefined && error instanceof ReplayDivergedError ? explainRerunError(error, run) : error;
   }
 }
 
-function testSymptoms(
-  run: RecordedRun,
-  { failed, symptoms, isOfWholeRun }: WhyInquiry,
-  options: WhyOptions,
-): OpenAnswer[] {
-  const reruns = rerunsOf(run, failed);
-  const { outcome, failedSteps } = reruns.recorded;
-  const ofStory = isOfWholeRun && outcome ? symptomsOfStory(failed, outcome, failedSteps[0]) : [];
-  const all = mergeSymptoms(symptoms, ofStory);
-  const ofVerdict = all.filter(({ needsVerdict }) => needsVerdict);
-  // The verdict is tested first. Beside it, what else is stuck needs no proof of its own, unless it blames something.
-  const isAside = ({ answer }: Symptom) =>
-    ofVerdict.length > 0 && !options.prove && answer.question !== undefined && answer.trigger.length === 0;
-  const tested = [...new Set([...ofVerdict, ...all.filter((symptom) => !isAside(symptom))])];
-  // Failed requests come first. Otherwise, that is what has failed the story.
-  const isOfRequests = all[0] !== undefined && 'requests' in all[0].answer;
-  const inOrder = isOfRequests && !outcome?.invariants?.violations.length ? all : [...new Set([...ofVerdict, ...all])];
-  const onRerun = (plan: RerunPlan, number: number) => printProgress(`Rerun ${number}: ${describePlan(plan)}`);
-  const ofTargets = options.prove ? new InputReruns(run, failed, 'target') : undefined;
-  const test = symptomTester(reruns, tested, { isUnlimited: options.prove === true, onRerun }, ofTargets);
-  const answers = new Map(tested.map((symptom) => [symptom, test(symptom)]));
-  printProgress('');
-  return inOrder.map((symptom) => {
-    const answer = answers.get(symptom) ?? symptom.answer;
-    const hasSettings = reruns instanceof StoryReruns && (symptom === tested[0] || (options.prove && options.all));
-    return hasSettings ? { answer, findSettings: () => settingsOf(reruns, symptom, answer, options) } : { answer };
-  });
+interface TestedRun {
+  readonly run: RecordedRun;
+  readonly reruns: Reruns;
+  readonly failed: FailedRequests;
+  /** The symptoms of the story's failed claims come first. */
+  readonly ofClaims: readonly Symptom[];
+  readonly others: readonly Symptom[];
 }
 
-function settingsOf(
-  reruns: StoryReruns,
-  symptom: Symptom,
-  answer: TestedAnswer,
-  { prove }: WhyOptions,
-): SettingsAnswer {
+function testSymptoms({ run, reruns, failed, ofClaims, others }: TestedRun, options: WhyOptions): OpenAnswer[] {
+  const limits = {
+    isUnlimited: options.prove === true,
+    onRerun: (plan: RerunPlan, number: number) => printProgress(`Rerun ${number}: ${describePlan(plan)}`),
+  };
+  const all = [...ofClaims, ...others];
+  // The claims have the budget to themselves, so that their answers are the same wherever they are shown.
+  const tested = ofClaims.length > 0 && !options.prove ? ofClaims : all;
+  const budget = budgetFor(reruns, tested, limits);
+  const targetBudget = options.prove ? budgetFor(new InputReruns(run, failed, 'target'), all, limits) : undefined;
+  const answers = tested.map(symptomTester(budget, tested, targetBudget));
+  const found = joinAlike(answers).map((answer, i): OpenAnswer => {
+    const symptom = tested[answers.findIndex(({ headline }) => headline === answer.headline)]!;
+    const hasSettings = reruns instanceof StoryReruns && (i === 0 || (options.prove && options.all));
+    return hasSettings ? { answer, findSettings: () => settingsOf(reruns, symptom, answer, budget) } : { answer };
+  });
+  const rest = all.slice(tested.length);
+  const testRest = symptomTester(budgetFor(reruns, rest, limits), rest);
+  const ofRest = rest.map((symptom) => ({ answer: testRest(symptom) }));
+  printProgress('');
+  return [...found, ...ofRest];
+}
+
+function settingsOf(reruns: StoryReruns, symptom: Symptom, answer: TestedAnswer, budget: RerunBudget): SettingsAnswer {
   const trials = trySettings(reruns, symptom, answer, {
-    isUnlimited: prove === true,
+    budget,
     onTrial: (changes, number) => printProgress(`Setting ${number}: ${describeChanges(changes)}`),
   });
   printProgress('');
   return settingsAnswerOf(symptom, trials, reruns.script.folder);
 }
 
-/** Adds the symptoms of a story to those of its trace. One that the trace has too is judged by the story's verdict. */
-function mergeSymptoms(ofTrace: readonly Symptom[], ofStory: readonly Symptom[]): Symptom[] {
-  const all = ofTrace.filter(({ isBare }) => !isBare || ofStory.length === 0);
-  for (const symptom of ofStory) {
-    const { headline, question } = symptom.answer;
-    const index = all.findIndex(
-      ({ answer }) => answer.headline === headline || (question !== undefined && deepEqual(answer.question, question)),
-    );
-    const known = all[index];
-    if (known === undefined && !('requests' in symptom.answer)) all.push(symptom);
-    else if (known !== undefined && symptom.needsVerdict) all[index] = { ...symptom, answer: known.answer };
-  }
-  return all;
+/** Returns whether the story's claims have a symptom of the trace too. Beside them, a mere warning is none. */
+function isAmong({ answer, isBare }: Symptom, ofClaims: readonly Symptom[]): boolean {
+  const isSame = ({ answer: { headline, question } }: Symptom) =>
+    isBare || answer.headline === headline || (question !== undefined && deepEqual(answer.question, question));
+  return ofClaims.some(isSame);
 }

@@ -1,5 +1,6 @@
 /** The lines that follow one failed request. */
 
+import { partLines } from '../../protocol/reasons/answer-lines.ts';
 import { showControls } from '../../protocol/text/control-characters.ts';
 import type { FailedRequest } from '../../replay/why/failed-requests.ts';
 import { formatColumns } from '../shared/columns.ts';
@@ -12,7 +13,8 @@ export function requestLines(request: FailedRequest, withNames: (id: string) => 
     return [formatSeconds(atMs), '  '.repeat(depth) + hop, what, withNames(id)].map(showControls);
   });
   const table = formatColumns([['TIME', 'HOP', 'WHAT', 'MESSAGE'], ...rows]);
-  return [...explained(request.headline, request.sentences), '', ...table];
+  const calls = partLines([['Request', request.calls]], Infinity);
+  return [...explained(request.headline, request.sentences), ...calls, '', ...table];
 }
 
 function explained(headline: string, reasons: readonly string[]): string[] {

@@ -1,6 +1,7 @@
 /** `troupe trace why` without a question: the incidents of a run, and all else that went wrong. */
 
 import type { RecordedRun } from '../../replay/rerun/recorded-run.ts';
+import type { RunFacts } from '../../replay/why/facts/run-facts.ts';
 import type { FailedRequests, FailureGroup } from '../../replay/why/failed-requests.ts';
 import type { RequestIncident } from '../../replay/why/incidents.ts';
 import {
@@ -20,13 +21,13 @@ type TestedIncident = Partial<ReconstructedAnswer> & RequestIncident;
 
 const isIncident = (answer: TestedAnswer): answer is TestedIncident => 'requests' in answer;
 
-/** Prints the answers; with `reconstruct`, tested on a reconstruction. Returns the number of a failed request that people can follow. */
+/** Prints the answers; with `reconstruct`, tested on a reconstruction. Returns the first incident among them, with its number. */
 export function printWholeRun(
   failed: FailedRequests,
   run: RecordedRun | undefined,
   reconstruct: (() => Reconstruction) | undefined,
   options: WhyOptions,
-): number | undefined {
+): { readonly number: number; readonly request: number } | undefined {
   const { facts } = failed;
   const incidents = failed.incidents();
   const symptoms = [...incidents.map((one) => incidentSymptom(failed, one)), ...otherSymptoms(facts, incidents)];
@@ -43,8 +44,18 @@ export function printWholeRun(
     return undefined;
   }
   if (run !== undefined && answers.length === 0) printIncomplete(terminalOutput(), findIncomplete(run));
-  if (failed.count === 0 && writeSymptoms(facts).length === 0) printLine('No request has failed in this trace.');
-  return incidents[0]?.requests[0];
+  const hasClaims = answers.some(({ claims }) => claims !== undefined);
+  if (!hasClaims && failed.count === 0 && writeSymptoms(facts).length === 0) printLine(describeNoFailure(facts));
+  const request = answers.find(isIncident)?.requests[0];
+  if (request === undefined) return undefined;
+  return { number: incidents.findIndex(({ requests }) => requests[0] === request) + 1, request };
+}
+
+/** What a program takes for a failure, such as a 401 or an error of its database, is its own business. */
+function describeNoFailure({ processes }: RunFacts): string {
+  return processes.hasPrograms
+    ? 'No request has timed out, been refused or got a status from 500. troupe trace logs prints the calls of programs.'
+    : 'No request has failed in this trace.';
 }
 
 /** A group has the proof of its incident. With `hasProofs`, that is a list even if nothing could be tested. */

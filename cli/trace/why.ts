@@ -37,7 +37,7 @@ import { printWholeRun } from './why-run.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Explains what went wrong: failed and slow requests, refused writes, failed expectations and stuck objects. It repeats the run without each possible cause, shows what differs, and tries the usual remedies. Exit code: 0 done, 1 the trace is incomplete or has no packets, 2 bad usage.',
+    'Explains what went wrong: failed and slow requests, refused writes, failed claims and stuck objects. For programs it quotes their calls, logs and exceptions. It repeats the run without each possible cause, shows what differs, and tries the usual remedies. Exit code: 0 done, 1 the trace is incomplete or has no packets, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe trace why run.troupe
@@ -101,8 +101,8 @@ export const command = defineCommand({
         // The numbers of another run are not those of the recorded requests.
         const isRecorded = played?.note === undefined || given.header?.level === 'inputs';
         if (first !== undefined && isRecorded) {
-          printLine(`Follow one: troupe trace why ${shellQuote(path)} --request ${first}`);
-          printLine(`See it in a browser: troupe trace view ${shellQuote(path)} incident/1`);
+          printLine(`Follow one: troupe trace why ${shellQuote(path)} --request ${first.request}`);
+          printLine(`See it in a browser: troupe trace view ${shellQuote(path)} incident/${first.number}`);
         }
       }
       const missing = missingLines(path, given);

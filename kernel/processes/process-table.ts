@@ -36,6 +36,8 @@ export interface Thread {
   /** When it has made its last call, and how often it has waited for work or looked for some. */
   calledNs: number;
   pauseCount: number;
+  /** Its `cpuNs` at the last of these pauses. */
+  pausedCpuNs: number;
   /** What it has chosen, and passes on. One thread runs at a time anyway. */
   scheduling: { readonly policy?: number; readonly cores?: readonly number[] };
 
@@ -243,6 +245,7 @@ export function addThread(table: ProcessTable, process: Process, id: number, nam
     spunMs: 0,
     calledNs: 0,
     pauseCount: 0,
+    pausedCpuNs: 0,
     scheduling: {},
     mask,
     maskAfterCall: undefined,

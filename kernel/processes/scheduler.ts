@@ -199,7 +199,10 @@ function makeCall(k: ProcessKernel, thread: Thread, { number, args }: PendingCal
   let result = enter(k, thread.id, number, args);
   if (thread.hasEnded || typeof result !== 'number') return false;
   thread.call = undefined;
-  if (pollingCalls.has(name) || k.table.clock.nowNs - thread.calledNs >= pauseNsMin) thread.pauseCount++;
+  if (pollingCalls.has(name) || k.table.clock.nowNs - thread.calledNs >= pauseNsMin) {
+    thread.pauseCount++;
+    thread.pausedCpuNs = thread.cpuNs;
+  }
   if (k.hasNoResult) return true;
   if (result === -restartable.errno) {
     const { handler, flags } = actionOf(thread.process, nextSignalOf(thread) ?? 0);

@@ -15,7 +15,7 @@ export function isWorthReruns(outcome: RunOutcome): boolean {
 /** Says why a story fails with its seed. This costs several runs. */
 export function findAnswers(story: PreparedStory): CauseChain[] {
   const run = readStory(story);
-  return run !== undefined && isWorthReruns(run.outcome) ? explainByReruns(story, run.facts) : [];
+  return run !== undefined && run.outcome.messages <= repeatedMessagesMax ? explainByReruns(story, run.facts) : [];
 }
 
 /** Adds the answers to the outcome of a story, if it is worth the reruns. The facts of its run save one of them. */

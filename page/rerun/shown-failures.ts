@@ -1,6 +1,8 @@
 /** What the page is told of the failed requests of a run. */
 
 import type { FailedRequests } from '../../replay/why/failed-requests.ts';
+import { incidentSymptom } from '../../replay/why/symptoms/request-symptoms.ts';
+import { withEvidence } from '../../replay/why/symptoms/symptom.ts';
 import type { FailuresAnswer, FailuresRequest } from '../snapshot/recording-requests.ts';
 
 /** The most incidents that are shown. */
@@ -18,6 +20,10 @@ export function answerFailures(
   const groups = failed.incidents().slice(0, groupsMax);
   return {
     failed: failed.count,
-    groups: groups.map((group) => ({ ...group, requests: group.requests.slice(0, perGroup) })),
+    groups: groups.map((group) => ({
+      ...group,
+      ...withEvidence(failed.facts, incidentSymptom(failed, group)),
+      requests: group.requests.slice(0, perGroup),
+    })),
   };
 }

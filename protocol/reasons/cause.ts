@@ -52,14 +52,36 @@ export interface Cause {
   readonly witnesses?: readonly Witness[];
   /** The fault or change that it names. */
   readonly event?: { readonly kind: string; readonly what: string; readonly atMs: number } | undefined;
+  /** Set for a quotation from the run's log: within how many calls it happened. */
+  readonly depth?: number;
+}
+
+/** An expectation or an invariant that does not hold, or a step at which the story has stopped. */
+export interface FailedClaim {
+  readonly text: string;
+  /** What was so instead. */
+  readonly seen: string;
+  readonly atMs: number;
 }
 
 /** The topic of the sentence that says that a symptom stays without its trigger. */
 export const refutedTopic = 'refuted';
 
-/** What went wrong, and why. A part is empty if the run does not show it. */
+/** The topic of traffic that has run since the beginning, at one rate. */
+export const steadyTopic = 'steady';
+
+/** The account of a failure: what went wrong, and why. A part is empty if the run does not show it. */
 export interface CauseChain<Link extends Cause = Cause> {
+  /** The claims of the story that have failed by this. */
+  readonly claims?: readonly FailedClaim[];
   readonly headline: string;
+  /** Set if no more is known of the symptom than its claim, so that the headline only repeats that. */
+  readonly isOnlyClaim?: true;
+  /** When the symptom began, and by when it had certainly been seen. No cause comes after that. */
+  readonly fromMs?: number;
+  readonly seenMs?: number;
+  /** For failed requests: how many they are. */
+  readonly requestCount?: number;
   /** The faults and changes that set it off. */
   readonly trigger: readonly Link[];
   /** How they did harm, from the symptom to the field or setting behind it. */
@@ -68,6 +90,14 @@ export interface CauseChain<Link extends Cause = Cause> {
   readonly lasted: readonly Link[];
   /** The other faults and changes without which it does not happen. */
   readonly enabledBy?: readonly Link[];
+  /** The calls of clients that contradict each other. */
+  readonly history?: readonly Link[];
+  /** The first exception with which a program has crashed, and its stack. */
+  readonly exception?: readonly Link[];
+  /** The first request that went wrong, and what its servers did meanwhile. */
+  readonly request?: readonly Link[];
+  /** Without a healthy rerun: what is new in the programs' logs since the first fault, or else their complaints. */
+  readonly log?: readonly Link[];
   /** What only the failing run has, or only the healthy reruns, in the order of time. */
   readonly difference?: readonly Link[];
   /** Warnings and conditions of the objects involved. Nothing proves that they matter. */

@@ -1,7 +1,7 @@
 /** An answer as people read it: one sentence with symptom and cause, and then only what that has not said. */
 
 import { formatElapsed } from '../text/text-output.ts';
-import { type Cause, type CauseChain, refutedTopic } from './cause.ts';
+import { type Cause, type CauseChain, refutedTopic, steadyTopic } from './cause.ts';
 import { clauseOf } from './cause-words.ts';
 
 /** Returns an answer whose headline has its cause, and whose parts repeat nothing. */
@@ -10,13 +10,14 @@ export function shortAnswerOf(answer: CauseChain): CauseChain {
   const isRefuted = reruns.some(({ topic }) => topic === refutedTopic);
   // Without a trigger, the end of the mechanism is nearest to the cause. A quotation is no cause.
   const reason = mechanism.findLast(isReason);
-  const isUntelling = isRefuted || (reason !== undefined && isOwnBeginning(trigger[0], answer));
+  const isLate = (trigger[0]?.event?.atMs ?? 0) > (answer.seenMs ?? Infinity);
+  const isUntelling = isRefuted || isLate || (reason !== undefined && isOwnBeginning(trigger[0], answer));
   const cause = (isUntelling ? undefined : trigger[0]) ?? reason;
-  const earlier = enabledBy.find(({ event }) => (event?.atMs ?? Infinity) < (cause?.event?.atMs ?? -Infinity));
+  const isBefore = ({ event }: Cause) => (event?.atMs ?? Infinity) < (cause?.event?.atMs ?? -Infinity);
+  // That a run has clients at all is nothing that came first.
+  const earlier = enabledBy.find((link) => isBefore(link) && link.topic !== steadyTopic);
   const clauses = [cause && `because ${partOf(cause, 'of ')}`, earlier && `after ${partOf(earlier, '')}`];
-  const headline = cause
-    ? `${[answer.headline.replace(/\.$/, ''), ...clauses.filter(Boolean)].join(', ')}.`
-    : answer.headline;
+  const headline = headlineWith(answer, clauses.filter(Boolean).join(', '));
   const told = [cause, earlier].filter((link) => link !== undefined);
   const isNew = (link: Cause) => {
     if (told.some((one) => repeats(link, one))) return false;
@@ -32,15 +33,20 @@ export function shortAnswerOf(answer: CauseChain): CauseChain {
   return { ...answer, headline, ...parts, reruns: reruns.map((link) => withShortNames(link, told)) };
 }
 
+function headlineWith({ headline, isOnlyClaim }: CauseChain, reason: string): string {
+  if (isOnlyClaim) return reason && `It failed ${reason}.`;
+  return reason ? `${headline.replace(/\.$/, '')}, ${reason}.` : headline;
+}
+
 /** That an object was created does not say why it has never worked, nor a cordon why its drain hangs. */
 function isOwnBeginning(trigger: Cause | undefined, { headline }: CauseChain): boolean {
   const [, title] = /^(\S+) was (?:created|cordoned) /.exec(trigger?.text ?? '') ?? [];
   return title !== undefined && headline.replace('The drain of ', '').startsWith(`${title} `);
 }
 
-/** A back-off follows from the cause. The calls of clients, and what a dump shows, are only evidence. */
-function isReason({ code, topic, text }: Cause): boolean {
-  return code !== 'back-off' && !(code === 'state' && topic?.startsWith('dump')) && !/^\d+:\d/.test(text);
+/** A back-off follows from the cause. The steps of actors, and what a dump shows, are only evidence. */
+function isReason({ code, topic }: Cause): boolean {
+  return code !== 'back-off' && !(code === 'state' && (topic === 'step' || topic?.startsWith('dump')));
 }
 
 /** A component that was down says no more than the fault that has stopped it. */
@@ -51,12 +57,12 @@ function repeats({ code, text, event }: Cause, told: Cause): boolean {
 }
 
 /** Turns sentences into a part of one. `preposition` comes before `a fault at …`, which has no verb. */
-function partOf({ text }: Cause, preposition: string): string {
+function partOf({ text, topic }: Cause, preposition: string): string {
   const whole = text.replace(/\.$/, '');
   // What stands in parentheses or quotes is not taken apart.
   const end = whole.replace(/\([^()]*\)|"[^"]*"/g, (part) => '_'.repeat(part.length)).search(/[:.] /);
   const [start, details] = end < 0 ? [whole] : [whole.slice(0, end), whole.slice(end + 2)];
-  const hasVerb = !/^(A fault|A change|More load) (at|before|from) /.test(start);
+  const hasVerb = topic !== steadyTopic && !/^(A fault|A change|More load) (at|before|from) /.test(start);
   const rest = details && clauseOf({ text: details });
   const ending = !rest ? '' : /\(/.test(whole) && whole[end] === ':' ? `: ${rest}` : ` (${rest})`;
   return `${hasVerb ? '' : preposition}${clauseOf({ text: start })}${ending}`;

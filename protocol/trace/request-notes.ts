@@ -42,6 +42,8 @@ export interface RequestNotes {
   };
   /** A container has waited for the CPU in the last `forMs`. The processor notes that, with the ID of its busiest container. */
   'cpu delayed': { readonly code: Bottleneck; readonly forMs: number; readonly busiest: string };
+  /** A thread has computed for `forMs` without waiting or looking for work. It notes that each second. */
+  'thread busy': { readonly forMs: number; readonly isMain: boolean };
   /** A node's kernel has dropped a packet. `why` is the line that Linux logs. */
   'packet dropped': { readonly why: string };
   /** A proxy has answered a request itself. `why` completes "the proxy"; `service` is `NAMESPACE/NAME`. */
@@ -64,6 +66,7 @@ export function isRequestNote(text: string): text is keyof RequestNotes {
     text === 'request failed' ||
     text === 'request not passed on' ||
     text === 'cpu delayed' ||
+    text === 'thread busy' ||
     text === 'packet dropped'
   );
 }

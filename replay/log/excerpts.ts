@@ -17,7 +17,7 @@ const depthMax = 3;
 const innerMax = 5;
 
 /** Returns whether a call has got an error or nothing, or a connection has failed. */
-export function isWrong(entry: LogEntry): entry is Call | ConnectionChange {
+export function isWrong(entry: LogEntry): boolean {
   if (entry.kind === 'line') return false;
   if (entry.kind === 'connection') return entry.change !== 'opened' && entry.change !== 'closed';
   const { answer, expectsAnswer } = entry;
@@ -62,7 +62,7 @@ function mostTelling(entries: readonly LogEntry[]): readonly LogEntry[] {
   const kept = new Set(entries.filter(isWrong).slice(0, 2));
   const rest = entries.filter((one) => !isWrong(one) && (one.kind !== 'connection' || one.change !== 'closed'));
   const last = new Set(rest.slice(kept.size - innerMax));
-  return entries.filter((one) => last.has(one) || (isWrong(one) && kept.has(one)));
+  return entries.filter((one) => last.has(one) || kept.has(one));
 }
 
 /** Returns the last call before a wrong one that its client has made to the same address, and that went well. */

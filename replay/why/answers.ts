@@ -1,5 +1,6 @@
 /** Sorts the links of explanations into the three parts of an answer. The result is plain data. */
 
+import { sentencesOf } from '../../protocol/reasons/answer-lines.ts';
 import type { Cause, CauseChain } from '../../protocol/reasons/cause.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
 import type { RunQuestion } from '../../story/outcome.ts';
@@ -85,6 +86,14 @@ export function answerOf(headline: string, all: readonly Explanation[], atMs = I
 export function answer(facts: RunFacts, atMs: number, headline: string, ...parts: readonly Explanation[]): WhyAnswer {
   const followed = parts.map((part) => follow(facts, part));
   return answerOf(headline, followed, atMs);
+}
+
+/** Makes one answer of those that differ only in the claims that they repeat. */
+export function joinAlike<Answer extends WhyAnswer>(answers: readonly Answer[]): Answer[] {
+  const keyOf = (answer: Answer) => (answer.isOnlyClaim ? sentencesOf(answer).slice(1).join('\n') : answer);
+  return [...Map.groupBy(answers, keyOf).values()].map(([first, ...others]) =>
+    others.length === 0 ? first! : { ...first!, claims: [first!, ...others].flatMap(({ claims = [] }) => claims) },
+  );
 }
 
 /** The moments of a period at which a wait is looked at. */

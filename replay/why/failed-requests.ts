@@ -1,11 +1,13 @@
 /** The failed requests of a trace, grouped by their causes, and the way of each. The result is plain data. */
 
 import type { FailureKind } from '../../protocol/messages/traffic.ts';
+import type { Cause } from '../../protocol/reasons/cause.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { workloadOfPod } from '../../story/play/causes/wait-chain.ts';
 import { type OutlinedTrace, outlineOf } from '../../trace/outline/trace-outline.ts';
 import type { SequenceDiagram } from '../export/sequence-diagram.ts';
 import { type NamedEvent, nameEvents } from './answers.ts';
+import { quoteRequest } from './evidence/program-evidence.ts';
 import { targetOf } from './explain/routes.ts';
 import { describeFailure, explainTry } from './explain/tries.ts';
 import type { OutsideEvent } from './facts/outside-events.ts';
@@ -43,6 +45,8 @@ export interface FailedRequest extends Reasons {
   readonly number: number;
   readonly headline: string;
   readonly way: readonly WayStep[];
+  /** If a user's program has served it: the request, and what was logged and called meanwhile. */
+  readonly calls: readonly Cause[];
   readonly diagram: SequenceDiagram;
 }
 
@@ -55,6 +59,7 @@ export interface FailedCall extends Pick<FailureGroup, 'client' | 'failure' | 's
 /** Explains the failed requests of a run. */
 export class FailedRequests {
   readonly facts: RunFacts;
+  #incidents: readonly RequestIncident[] | undefined;
   #all: readonly FailedCall[] | undefined;
   #explained: readonly (ExplainedRequest & FailedCall & { readonly last: Try })[] | undefined;
 
@@ -79,9 +84,10 @@ export class FailedRequests {
     return this.moments.map(nameEvents);
   }
 
-  /** Returns the incidents of all or some of the requests, the largest first. */
-  incidents(isCounted = (_: FailedCall) => true): RequestIncident[] {
-    return findIncidents(this.facts, this.#explainAll().filter(isCounted), this.events[0]?.atMs ?? 0);
+  /** Returns the incidents, the largest first. */
+  incidents(): readonly RequestIncident[] {
+    this.#incidents ??= findIncidents(this.facts, this.#explainAll(), this.events[0]?.atMs ?? 0);
+    return this.#incidents;
   }
 
   /** Returns the groups, the largest first. */
@@ -132,7 +138,7 @@ export class FailedRequests {
     const headline = `${name}, sent at ${formatElapsed(last.endedMs - tookMs)}, ${describeFailure(last.note)}${count}.`;
     const way = tries.flatMap((one) => wayOf(this.facts, one));
     const diagram = diagramOf(this.facts, tries, explainTry(this.facts, last, 'It'));
-    return { number, headline, way, diagram, ...this.#reasonsOf(last, 'It') };
+    return { number, headline, way, diagram, calls: quoteRequest(this.facts, last), ...this.#reasonsOf(last, 'It') };
   }
 
   /** Returns the messages of a request, or those of an incident's first and last request. Numbers count from 1. */

@@ -3,7 +3,7 @@
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import { answerOf, describePeriod, explainRecovery, type WhyAnswer } from './answers.ts';
-import { type Explanation, gistOf, onlyEvents, rootOf } from './explain/explanation.ts';
+import { type Explanation, gistOf, onlyEvents, outageErrorMs, rootOf } from './explain/explanation.ts';
 import { promptMs } from './explain/pods.ts';
 import type { RunFacts } from './facts/run-facts.ts';
 
@@ -12,6 +12,8 @@ export interface RequestIncident extends WhyAnswer {
   /** When the first and the last of them were sent. */
   readonly fromMs: number;
   readonly toMs: number;
+  /** Whom they were for. */
+  readonly targets: readonly string[];
   /** Their numbers. */
   readonly requests: readonly number[];
 }
@@ -48,7 +50,7 @@ export function findIncidents(
     const earlier = found.find(
       (one) =>
         incident.fromMs <= one.incident.toMs + promptMs &&
-        (isToldBy(incident, [one.incident]) || beginAlike(incident, one.incident)),
+        (isToldBy(incident, [one.incident]) || beginAlike(facts, incident, one.incident)),
     );
     if (earlier === undefined) found.push({ requests, incident });
     else {
@@ -59,11 +61,16 @@ export function findIncidents(
   return found.map(({ incident }) => incident).sort((a, b) => b.requests.length - a.requests.length);
 }
 
-/** Without a trigger, requests that fail in the same place belong together, and so do those that begin to fail alike at once. */
-function beginAlike(one: RequestIncident, other: RequestIncident): boolean {
+/**
+ * Without a trigger, requests that fail in the same place belong together, and so do those that begin to fail alike at
+ * once. A user's program has no places that can be told apart.
+ */
+function beginAlike(facts: RunFacts, one: RequestIncident, other: RequestIncident): boolean {
   const [first, second] = [one, other].map(({ mechanism }) => mechanism[0]);
   const isAtOnce = first?.code === second?.code && Math.abs(one.fromMs - other.fromMs) < 3 * promptMs;
-  return one.trigger.length + other.trigger.length === 0 && (isAtOnce || gistOf(first) === gistOf(second));
+  const isOfOneProgram = facts.processes.hasPrograms && deepEqual(one.targets, other.targets);
+  const isAlike = isAtOnce || isOfOneProgram || gistOf(first) === gistOf(second);
+  return one.trigger.length + other.trigger.length === 0 && isAlike;
 }
 
 /** Returns whether other answers name all the triggers of one. */
@@ -101,5 +108,7 @@ function incidentOf(facts: RunFacts, all: readonly ExplainedRequest[]): RequestI
   const isLong = (all[0]?.endedMs ?? 0) - fromMs > 3 * promptMs;
   const isEarly = isLong || (answer.trigger[0]?.event?.atMs ?? 0) > fromMs + earlyMs;
   const headline = `${count} to ${joinNames(targets)}${isEarly ? `, sent ${period}, failed` : ` failed ${period}`}.`;
-  return { ...answer, headline, fromMs, toMs, requests: all.map(({ number }) => number) };
+  const requests = all.map(({ number }) => number);
+  const seenMs = (all[0]?.endedMs ?? 0) + outageErrorMs;
+  return { ...answer, headline, fromMs, toMs, seenMs, targets, requests, requestCount: all.length };
 }

@@ -67,7 +67,7 @@ export function reconstructionTester(recorded: FailedRequests, { run, failed, le
     const linesOf = (texts: readonly string[]) =>
       [...texts, describeReconstruction(reconstruction)].map((text) => ({ code: 'rerun' as const, text }));
     const sharedBy = ({ requests }: RequestIncident) => requests.filter((number) => alike.has(number)).length;
-    const [counterpart] = failed.incidents().sort((a, b) => sharedBy(b) - sharedBy(a));
+    const [counterpart] = failed.incidents().toSorted((a, b) => sharedBy(b) - sharedBy(a));
     if (counterpart === undefined || !reconstruction.hasFailure)
       return { ...incident, reconstruction, reruns: linesOf([]) };
     const symptom = incidentSymptom(failed, counterpart);

@@ -4,6 +4,7 @@ import { textOnly } from '../../engine/process/visible-text.ts';
 import { formatElapsed, formatLength, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { linesOf } from '../assumptions/assumption.ts';
 import { verdictSuffix } from '../assumptions/wording.ts';
+import { unquotedCrashes } from '../failed-claims.ts';
 import type { Outage } from '../format/story.ts';
 import { serviceKept } from '../invariants/cluster/clients.ts';
 import type { InjectedFault, RunOutcome } from '../outcome.ts';
@@ -16,12 +17,13 @@ import { optionOf } from '../variant-choice.ts';
 import { hasFailed } from '../verdict.ts';
 import { printAssertions } from './assertion-lines.ts';
 import { printAssumptions } from './assumption-lines.ts';
+import { printAccounts, printClaims } from './claim-lines.ts';
 import { isEndedUndecided, printChanges, printLosses } from './drill-lines.ts';
 import { describeImpact } from './impact-sentence.ts';
 import { describeAcceptance, printIncomplete, withoutCauses } from './incomplete-lines.ts';
 import { measureCells } from './measure-rows.ts';
 import { RepeatedLines } from './repeated-lines.ts';
-import { printCallCounts, printCalls, printCrashLogs, printWarnings, printWhy } from './warning-lines.ts';
+import { printCallCounts, printCrashLogs, printWarnings } from './warning-lines.ts';
 
 /** Options of the console reporter. */
 export interface ConsoleReporterOptions {
@@ -102,25 +104,13 @@ export function printRows({ print, colours }: TextOutput, rows: Rows): void {
 }
 
 function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome, script?: PreparedStory): void {
-  const { verdicts, sometimes, stop, faults, seed, fingerprint, virtualMs, messages, invariants } = outcome;
+  const { seed, fingerprint, virtualMs, messages, invariants } = outcome;
   const { tried = 0, violations = [], isRecoveryUnchecked } = invariants ?? {};
   const paper = { print, width, colours };
-  for (const { expected, holds, seen, atMs } of verdicts) printJudgement(paper, holds, atMs, `${expected}: ${seen}`);
-  for (const { expected, seen, atMs } of sometimes) {
-    if (atMs !== undefined) printJudgement(paper, true, atMs, `${expected} (sometimes): ${seen}`);
-    else print(colours.yellow(`! never true in this run: ${expected}: ${seen}`));
-  }
-  for (const { what, atMs, touched } of faults) {
-    if (touched === 0) print(colours.yellow(`! ${formatElapsed(atMs)}  had no effect: ${what}`));
-  }
-  if (stop !== undefined) printJudgement(paper, false, stop.atMs, `the story could not continue: ${stop.what}`);
-  for (const { invariant, atMs, what, calls } of violations) {
-    printJudgement(paper, false, atMs, `${invariant}: ${what}`);
-    printCalls(paper, calls);
-  }
+  const hasClaims = printClaims(paper, outcome);
   if (outcome.drill !== undefined) printLosses(paper, outcome, outcome.drill);
   else if (outcome.impact !== undefined) {
-    print('');
+    if (hasClaims) print('');
     const { impact, withFix } = outcome;
     const rest = withFix !== undefined && hasFailed(withFix) ? ' The story fails with the fix, too.' : '';
     const sentence = `Impact in this run: ${describeImpact(impact, withFix?.impact)}.${rest}`;
@@ -129,11 +119,11 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
   const caveat = isRecoveryUnchecked ? ', recovery not checked' : '';
   const held = tried > 0 && violations.length === 0 ? `   ${tried} invariants held${caveat}` : '';
   const counts = `${messages.toLocaleString('en-US')} messages in ${formatElapsed(virtualMs)} of virtual time`;
-  if (verdicts.length > 0 || stop !== undefined || violations.length > 0) print('');
+  if (hasClaims || (outcome.causes !== undefined && outcome.impact !== undefined)) print('');
   const { incomplete, live } = outcome;
   const assumptions = withoutCauses(outcome.assumptions, incomplete);
-  printWhy(paper, outcome);
-  printCrashLogs(paper, outcome.crashLogs);
+  printAccounts(paper, outcome);
+  printCrashLogs(paper, unquotedCrashes(outcome.crashLogs, outcome.causes));
   // Of a strict story each item has to be resolved or accepted, so all are shown.
   printAssumptions(paper, script?.story.strict ? assumptions.flatMap(({ items }) => items) : linesOf(assumptions));
   printWarnings(paper, withoutCauses(outcome.warnings, incomplete));
@@ -152,14 +142,6 @@ function lastLineOf({ bold, green, yellow, red }: TextOutput['colours'], outcome
   if (passed) return `${bold(green('PASSED'))}${verdictSuffix(outcome, '   ')}`;
   const word = bold(incomplete !== undefined || isEndedUndecided(outcome) ? yellow('INCOMPLETE') : red('FAILED'));
   return `${word}   ${incomplete === undefined ? `repeat: ${replay}` : describeAcceptance(incomplete, script)}`;
-}
-
-function printJudgement({ print, width, colours }: TextOutput, holds: boolean, atMs: number, text: string): void {
-  const head = `${formatElapsed(atMs)}  `;
-  const indent = ' '.repeat(2 + head.length);
-  const [first = '', ...rest] = wrap(text, Math.max(30, width - indent.length));
-  print(holds ? `${colours.green('✓')} ${head}${first}` : colours.red(`✗ ${head}${first}`));
-  for (const line of rest) print(indent + (holds ? line : colours.red(line)));
 }
 
 /** Formats the faults as cells, with a header. */

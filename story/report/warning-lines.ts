@@ -1,14 +1,13 @@
-/** Prints what stands beside a verdict: warnings, why requests have failed, last lines of containers, and the calls of clients. */
+/** Prints what stands beside a verdict: warnings, last lines of containers, and the calls of clients. */
 
 import { textOnly } from '../../engine/process/visible-text.ts';
 import { describeCall, type ShownCall } from '../../protocol/client-history.ts';
-import { answerLines } from '../../protocol/reasons/answer-lines.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { formatExactly, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { sumEvidence } from '../invariants/clients/client-runs.ts';
 import { describeGap } from '../invariants/service/outage-words.ts';
 import { longer } from '../invariants/service/periods.ts';
-import type { ClientEvidence, CrashLog, RunOutcome, RunWarning, WriteGap } from '../outcome.ts';
+import type { ClientEvidence, CrashLog, RunWarning, WriteGap } from '../outcome.ts';
 
 /** Returns the warnings of several runs, each once. Counts differ from seed to seed, and do not make another warning. */
 export function commonWarnings(runs: readonly { readonly warnings?: readonly RunWarning[] }[]): RunWarning[] {
@@ -21,19 +20,6 @@ export function printWarnings(output: TextOutput, warnings: readonly Pick<RunWar
   const { print, width, colours } = textOnly(output);
   for (const { text } of warnings)
     for (const [i, line] of wrap(text, width - 2).entries()) print(colours.yellow(`${i === 0 ? '!' : ' '} ${line}`));
-}
-
-export function printWhy(
-  output: TextOutput,
-  { causes, why, whyHint }: Pick<RunOutcome, 'causes' | 'why' | 'whyHint'>,
-  // With a hint, the search for the trigger is still to come.
-  isFinal = whyHint === undefined,
-): void {
-  const { print, width } = textOnly(output);
-  const blocks =
-    causes?.map((answer) => answerLines(answer, width, isFinal)) ?? (why ? [wrap(why.join(' '), width)] : []);
-  if (whyHint !== undefined) blocks.push(wrap(whyHint, width));
-  for (const lines of blocks) for (const line of [...lines, '']) print(line);
 }
 
 export function printCrashLogs(output: TextOutput, logs: readonly CrashLog[] = []): void {

@@ -1,10 +1,10 @@
 /** The answers of `troupe trace why`, as the verdict, the list of failures and a lab's report draw them. */
 
-import { type ShownAnswer, showAnswer } from '../../../protocol/reasons/answer-lines.ts';
+import { newClaimsOf, type ShownAnswer, showAnswer } from '../../../protocol/reasons/answer-lines.ts';
 import type { CauseChain } from '../../../protocol/reasons/cause.ts';
 import { EpisodeButton } from '../diagram/view-switch.tsx';
 import { track } from '../viewer.ts';
-import { formatCount, timeIn } from '../words.ts';
+import { formatCount, formatTime } from '../words.ts';
 
 interface AnswerOptions {
   /** Shows the moment of a fault or a change; absent where no run is shown. */
@@ -17,30 +17,46 @@ interface AnswersProps extends AnswerOptions {
   readonly isFinal: boolean;
 }
 
-/** Draws the answers of a run. Each shows its first sentence, and the rest unfolds. */
+/** Draws the answers of a run, each below its claims. Each shows its first sentence, and the rest unfolds. */
 export function Answers({ answers, isFinal, ...options }: AnswersProps) {
-  const shown = answers.map((answer) => showAnswer(answer, isFinal));
+  const claims = newClaimsOf(answers);
   return (
     <>
-      {shown.map((answer) => (
-        <details key={answer.headline} class="why-answer">
-          <summary>{answer.headline}</summary>
-          <AnswerParts answer={answer} {...options} />
-        </details>
-      ))}
+      {answers.map((answer, i) => {
+        const shown = showAnswer(answer, isFinal);
+        return (
+          <details key={answer.headline} class="why-answer" open={shown.headline === ''}>
+            <summary>
+              {claims[i]?.map(({ text, seen, atMs }) => (
+                <span key={text} class="failed-claim">
+                  ✗ {formatTime(atMs)} {text}: {seen}
+                </span>
+              ))}
+              {shown.headline}
+            </summary>
+            <AnswerParts answer={shown} fromMs={answer.fromMs} {...options} />
+          </details>
+        );
+      })}
     </>
   );
 }
 
+interface PartsProps extends AnswerOptions {
+  readonly answer: ShownAnswer;
+  /** When its symptom began. */
+  readonly fromMs: number | undefined;
+}
+
 /** Draws an answer without its headline. */
-export function AnswerParts({ answer, goTo }: AnswerOptions & { answer: ShownAnswer }) {
+export function AnswerParts({ answer, fromMs, goTo }: PartsProps) {
   return (
     <dl class="failure-reasons">
       {answer.parts.map(([label, links]) => (
         <div key={label}>
           <dt>{label}</dt>
-          {links.map(({ text, event }) => (
-            <dd key={text}>
+          {links.map(({ text, event, witnesses, depth }, i) => (
+            <dd key={i} class={depth === undefined ? '' : 'quotation'} style={{ paddingLeft: `${depth ?? 0}rem` }}>
               {event === undefined || goTo === undefined ? (
                 text
               ) : (
@@ -48,8 +64,8 @@ export function AnswerParts({ answer, goTo }: AnswerOptions & { answer: ShownAns
                   {text}
                 </button>
               )}
-              {goTo !== undefined && (
-                <EpisodeButton atMs={event?.atMs ?? timeIn(`${text} ${answer.headline}`) ?? track.endMs} text={text} />
+              {goTo !== undefined && !depth && (
+                <EpisodeButton atMs={event?.atMs ?? witnesses?.[0]?.atMs ?? fromMs ?? track.endMs} text={text} />
               )}
             </dd>
           ))}
@@ -60,12 +76,11 @@ export function AnswerParts({ answer, goTo }: AnswerOptions & { answer: ShownAns
 }
 
 /** Says how many of all failed requests an answer is about, unless it is about all. */
-export function ShareOfFailures({ headline, failed }: { headline: string; failed: number }) {
-  const count = /^([\d,]+) requests? to .* failed/.exec(headline)?.[1];
-  if (count === undefined || Number(count.replaceAll(',', '')) >= failed) return null;
+export function ShareOfFailures({ answer: { requestCount }, failed }: { answer: CauseChain; failed: number }) {
+  if (requestCount === undefined || requestCount >= failed) return null;
   return (
     <p class="share-of-failures">
-      These are {count} of {formatCount(failed)} failed requests. Reruns count all that fail in the same period.
+      These are {formatCount(requestCount)} of {formatCount(failed)} failed requests.
     </p>
   );
 }

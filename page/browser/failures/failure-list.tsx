@@ -56,7 +56,7 @@ function Groups() {
       {answer.groups.map((group, i) => (
         <section key={group.requests[0]}>
           <h3>{group.headline}</h3>
-          <ShareOfFailures headline={group.headline} failed={answer.failed} />
+          <ShareOfFailures answer={group} failed={answer.failed} />
           <IncidentParts incident={group} />
           <button type="button" onClick={() => (followedRequest.value = group.requests[0])}>
             Follow a request
@@ -82,7 +82,11 @@ function IncidentParts({ incident }: { incident: RequestIncident }) {
   const answers = hasVerdict() ? outcome.value?.causes : undefined;
   const tested = answers?.find(({ headline }) => headline === incident.headline);
   return (
-    <AnswerParts answer={{ headline: incident.headline, parts: labelledParts(tested ?? incident) }} goTo={stayAt} />
+    <AnswerParts
+      answer={{ headline: incident.headline, parts: labelledParts(tested ?? incident) }}
+      fromMs={incident.fromMs}
+      goTo={stayAt}
+    />
   );
 }
 
@@ -112,7 +116,7 @@ function OneOfGroup({ group: { requests }, place }: { group: RequestIncident; pl
 }
 
 function RequestDetails({ shown }: { shown: FailedRequest }) {
-  const { headline, way, number } = shown;
+  const { headline, way, calls, number } = shown;
   return (
     <>
       <section>
@@ -122,6 +126,7 @@ function RequestDetails({ shown }: { shown: FailedRequest }) {
             <li key={text}>{text}</li>
           ))}
         </ol>
+        <AnswerParts answer={{ headline, parts: calls.length > 0 ? [['Request', calls]] : [] }} fromMs={undefined} />
         <button type="button" onClick={() => showDiagram(`request/${number}`)}>
           Show the messages
         </button>

@@ -118,8 +118,9 @@ function explainOwnEnd(facts: RunFacts, course: PodCourse, run: ContainerRun, at
     const killed = `${own} was OOMKilled ${at(atMs)}${limit}${grows ? ': its memory grows without end' : ''}.`;
     return chain(say([code, grows ? 'leak' : 'limit', run.name, course], killed, run.ended), causes.find(leadsOn));
   }
-  const line = (status.message || lastWordsOf(status.log?.lines))?.trim().slice(0, 160);
-  const printed = line ? `, after printing ${JSON.stringify(line)}` : '';
+  // An answer quotes an exception as a part of its own.
+  const words = run.panic ? undefined : status.message || lastWordsOf(status.log?.lines);
+  const printed = words ? `, after printing ${JSON.stringify(facts.hideSecrets(words).trim().slice(0, 160))}` : '';
   const exited = say([code, run.name, course], `${text}${printed}.`, run.ended);
   const edited = injected ? explainEvent(facts, injected) : edits;
   if (leadsOn(edited)) return chain(exited, edited);

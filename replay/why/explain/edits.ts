@@ -5,6 +5,7 @@ import type { FieldDifference } from '../../../protocol/field-differences.ts';
 import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
 import { messageId } from '../../../protocol/message.ts';
 import type { Deployment, KubernetesObject, Pod } from '../../../protocol/objects.ts';
+import { steadyTopic } from '../../../protocol/reasons/cause.ts';
 import type { ReasonInput } from '../../../protocol/reasons/reason.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import type { PodCourse } from '../facts/object-courses.ts';
@@ -159,13 +160,15 @@ export function explainEvent(facts: RunFacts, event: OutsideEvent | undefined): 
   const when =
     untilMs > atMs && untilMs < facts.endMs ? `from ${formatElapsed(atMs)} to ${formatElapsed(untilMs)}` : at(atMs);
   const code = kind === 'host' ? 'fault' : kind;
+  const isSteady = kind === 'traffic' && facts.events.isSteady(event);
   const text = {
     fault: `A fault ${when}: ${what}.`,
     change: `A change ${when}: ${what}.`,
-    traffic: `More load ${when}: ${what}.`,
+    traffic: `${isSteady ? 'Steady load' : 'More load'} ${when}: ${what}.`,
   }[code];
   const topic = command?.do === 'inject' ? command.args[1] : (command?.do ?? write?.kind ?? kind);
-  return { links: [{ code, topic, text, event, witnesses: [event.witness] }], cause: event };
+  const link = { code, topic: isSteady ? steadyTopic : topic, text, event, witnesses: [event.witness] };
+  return { links: [link], cause: event };
 }
 
 /** Returns the arrow of a write. */

@@ -1,5 +1,6 @@
 /** Finds the faults that have hit a message, a process, a component or a node. */
 
+import { programOf } from '../../../actors/programs/process-plan.ts';
 import type { MessageMatch } from '../../../engine/core/message-matcher.ts';
 import { type MessagePath, makePathMatcher } from '../../../engine/core/message-path.ts';
 import { isUnder } from '../../../engine/core/subscription-table.ts';
@@ -8,6 +9,7 @@ import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import type { AwaitedComponent } from '../../../protocol/reasons/reason.ts';
 import { matchesPattern } from '../../../protocol/star-pattern.ts';
 import { nodeAddress, nodeOf } from '../../../protocol/subjects.ts';
+import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { entryAt } from '../facts/object-versions.ts';
 import type { OutsideEvent } from '../facts/outside-events.ts';
 import { type ContainerRun, uidOf } from '../facts/process-courses.ts';
@@ -24,7 +26,7 @@ import {
   sayCause,
 } from './explanation.ts';
 import { explainAbsence, outageAt } from './host-outages.ts';
-import { at } from './phrases.ts';
+import { at, formatRough } from './phrases.ts';
 
 /** What has happened to a message. */
 interface MessageHarm {
@@ -93,7 +95,7 @@ export function faultsIn(facts: RunFacts, address: string, atMs: number): Outsid
   return facts.faultsOn(address, atMs, atMs, startedMs).filter(({ command }) => command?.do !== 'restart');
 }
 
-/** Explains a container that hangs or is paused at some time of a period. */
+/** Explains a container that hangs, is paused or only computes at some time of a period. */
 export function explainStall(
   facts: RunFacts,
   run: ContainerRun,
@@ -109,7 +111,14 @@ export function explainStall(
     fault?.command?.do === 'pause'
       ? say(['hung', 'paused', course], `The program of ${pod} was paused.`, fault)
       : sayCause(pastCauses.hung(pod), course, '', fault);
-  return fault && chain(said, explainEvent(facts, fault));
+  if (fault !== undefined) return chain(said, explainEvent(facts, fault));
+  // Other programs have more threads for their requests.
+  const isNode = programOf(run.input.config, run.input.workload).node !== undefined;
+  // The first note comes after a second.
+  const busy = run.busyTimes.find(({ atMs, forMs, isMain }) => isMain && atMs <= toMs && atMs + forMs > fromMs + 1000);
+  if (!isNode || busy === undefined) return undefined;
+  const text = `The event loop of ${pod} was blocked for about ${formatRough(busy.forMs)} from ${formatElapsed(busy.atMs - 1000)}.`;
+  return say(['hung', 'blocked', course], text, busy);
 }
 
 /** The name of each component, and the one without which it cannot work. */

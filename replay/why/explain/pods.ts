@@ -1,10 +1,11 @@
 /** Explains why a pod has stopped serving, and follows what a pod waits for. */
 
+import { nodeOf as targetNodeOf } from '../../../actors/control-plane/controller-manager/daemonset/daemon-pod.ts';
 import { hasCondition, isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { podRequests } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
 import { findResource } from '../../../protocol/kubernetes/resources.ts';
-import type { Pod } from '../../../protocol/objects.ts';
+import type { Node, Pod } from '../../../protocol/objects.ts';
 import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import { explainPod } from '../../../protocol/reasons/pod-reason.ts';
 import { type ClusterFacts, formatAmount, type Reason, specInputs } from '../../../protocol/reasons/reason.ts';
@@ -14,7 +15,7 @@ import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import type { NotedObject } from '../../../protocol/trace/decision-notes.ts';
 import { unreadyGate } from '../../../story/play/actions/tolerant-drain.ts';
 import { isActiveAt, type PodCourse, podAt } from '../facts/object-courses.ts';
-import { entryAt, objectAt, versionAt } from '../facts/object-versions.ts';
+import { entryAt, objectAt, titleOf, versionAt } from '../facts/object-versions.ts';
 import { later } from '../facts/origins.ts';
 import type { ContainerRun } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
@@ -311,7 +312,7 @@ function explainLackOfNodes(
     .slice(0, 2);
   const resource = inputs.map(({ field = '' }) => /^status\.allocatable\.(.*)/.exec(field)?.[1]).find(Boolean);
   const cloud = explainOutage(facts, 'cloud', atMs);
-  if (resource === undefined || leadsOn(edits)) return chain(...lost, cloud);
+  if (resource === undefined || leadsOn(edits)) return chain(...lost, cloud, explainFullNode(facts, course, atMs));
   const amountOf = ({ pod }: PodCourse) => podRequests(pod)[resource] ?? 0;
   const [largest] = [...facts.objects.pods.values()]
     .filter((one) => one.workload !== course.workload && amountOf(one) >= amountOf(course) / 2)
@@ -321,6 +322,21 @@ function explainLackOfNodes(
   if (!largest || !why?.cause) return chain(...lost, cloud);
   const text = `${nameOf(largest)} had reserved ${formatAmount(resource, amountOf(largest))}.`;
   return chain(...lost, cloud, say(['unschedulable', 'reserved', largest], text, versionAt(largest, atMs)), why);
+}
+
+/** Names the pods that fill the one node on which the pod of a DaemonSet can run. */
+function explainFullNode(facts: RunFacts, { pod }: PodCourse, atMs: number): Explanation | undefined {
+  const node = targetNodeOf(pod);
+  const all = [...facts.objects.pods.values()].filter(
+    (one) => isActiveAt(one, atMs) && podAt(one, atMs).spec.nodeName === node,
+  );
+  const room = Number(
+    objectAt<Node>(facts.objects.versions.find('Node', undefined, node ?? ''), atMs)?.status?.allocatable?.pods,
+  );
+  const [most] = [...Map.groupBy(all, ({ workload }) => workload).values()].sort((a, b) => b.length - a.length);
+  if (!most?.[0] || !(all.length >= room)) return undefined;
+  const text = `Pods of ${titleOf(most[0].workload.last)} had taken ${most.length} of the ${room} places on ${node}.`;
+  return say(['unschedulable', 'full', most[0]], text, versionAt(most[0], atMs));
 }
 
 /** Explains an object that a controller waits for: by a decision about it, or by what holds up a pod. */

@@ -9,6 +9,7 @@ import { type ContainerRun, uidOf } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import type { Hop, Try } from '../facts/try-log.ts';
 import { explainExit } from './containers.ts';
+import { explainEvent } from './edits.ts';
 import {
   asSuspect,
   chain,
@@ -83,6 +84,9 @@ function explainHops(facts: RunFacts, tried: Try, subject: string): Explanation 
   const transitMs = ({ atMs, arrivedMs = endedMs }: Hop) => arrivedMs - atMs;
   const isLate =
     (note.failure ?? 'timeout') === 'timeout' && sumOf(hops, transitMs) > 0.5 * (endedMs - (hops[0] as Hop).atMs);
+  // What was refused in the end was not lost: the message to a process that is gone is only dropped.
+  const down = note.failure === 'refused' ? explainRefusingComponent(facts, tried, subject) : undefined;
+  if (down !== undefined) return down;
   const stuck =
     hops.find(({ arrivedMs, lost }) => arrivedMs === undefined && lost !== undefined) ??
     (isLate ? hops.reduce((a, b) => (transitMs(b) > transitMs(a) ? b : a)) : undefined);
@@ -97,6 +101,19 @@ function explainHops(facts: RunFacts, tried: Try, subject: string): Explanation 
   if (port !== undefined) return chain(refused, port);
   const unserving = explainUnserving(facts, pod, furthest.arrivedMs ?? furthest.atMs, furthest.port);
   return routed(facts, tried, pod, refused, unserving);
+}
+
+/** Explains a try that was for an API server that did not run. */
+function explainRefusingComponent(facts: RunFacts, { hops }: Try, subject: string): Explanation | undefined {
+  const hop = hops.find(({ to, lost }) => lost !== undefined && to.includes('.master.apiserver.'));
+  const life = hop && entryAt(facts.processes.lives.get(hop.to) ?? [], hop.atMs);
+  if (hop === undefined || life?.isUp !== false) return undefined;
+  const said = say(
+    ['component', 'refused'],
+    `${subject} went to an API server that was down, and so got no connection.`,
+    hop,
+  );
+  return chain(said, explainEvent(facts, life.origin?.command && life.origin));
 }
 
 /** Explains a try that has sent nothing. */
@@ -194,7 +211,9 @@ function explainInProgram(
     const waited = detail(`${went}, which had not answered after ${formatRough(endedMs - hop.atMs)}.`, hop);
     return chain(waited, run && explainSlowServer(facts, pod, run, hop.atMs, endedMs), suspect);
   }
-  const said = sayCause(pastCauses.httpError(workload, status), pod, ' by itself', last);
+  // Only of a described workload are all calls known, with the requests that they are made for.
+  const isAlone = facts.isWhole && !facts.processes.programs.has(hop.to);
+  const said = sayCause(pastCauses.httpError(workload, status), pod, isAlone ? ' by itself' : '', last);
   return chain(reached, said, run && explainErrors(facts, pod, run, last.atMs), suspect);
 }
 

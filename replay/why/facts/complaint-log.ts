@@ -15,13 +15,11 @@ export interface Complaint extends Sighting, Pick<LineLogged, 'address' | 'messa
   readonly isInfo?: boolean;
 }
 
-/** The message of the complaint that has a failed program's last line as its `text`. */
+/** The message of the complaint that has the last line of a failed shell or described workload as its `text`. */
 export const lastLineMessage = 'last line';
 /** That of an HTTP error for a client outside of pods, and that of an error that one component returns to another. */
 export const errorResponseMessage = 'error response';
 export const errorReplyMessage = 'error reply';
-/** That of a line that a user's program has written. */
-export const programLineMessage = 'program line';
 /** The lines of the level `debug` that tell of a failure. */
 const debugMessages = new Set([refusalMessage, 'request failed', 'packet dropped', 'sync failed']);
 /** The most complaints that are kept with one message. */
@@ -52,8 +50,9 @@ export class ComplaintLog {
 
   #handleEvidence(address: string, evidence: Evidence): void {
     const { level, message, fields } = lineOfEvidence(evidence);
-    if (evidence.type === 'program.logged') this.#add({ address, message: programLineMessage, fields });
-    else if (level !== 'debug') this.#add({ address, message, fields, isInfo: level === 'info' });
+    // An answer quotes an exception with the run's log.
+    if (level !== 'debug' && evidence.type !== 'program.panicked')
+      this.#add({ address, message, fields, isInfo: level === 'info' });
   }
 
   #handleSent({ type, from: address, to, body }: RecordedMessage): void {

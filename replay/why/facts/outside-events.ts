@@ -102,6 +102,12 @@ export class OutsideEvents {
     this.flows.set(address, { kind: 'traffic', ...fromOutside(atMs), momentMs: atMs, what, untilMs, input });
   }
 
+  /** Returns whether an event is the start of one of the first flows, and not a rise of one. */
+  isSteady({ what, atMs }: OutsideEvent): boolean {
+    const flows = [...this.flows.values()];
+    return flows.some((flow) => flow.what === what) && flows.every((flow) => flow.atMs > atMs - atOnceMs);
+  }
+
   /** Turns the stop of a component into a restart, now that it starts again. Returns that event, if there is one. */
   #completeRestart(address: string): OutsideEvent | undefined {
     const stop = this.#stopped.get(address);

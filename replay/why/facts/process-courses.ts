@@ -9,7 +9,9 @@ import {
   type ServiceTable,
 } from '../../../actors/node/network/services.ts';
 import type { NetworkSelf } from '../../../actors/node/network/state.ts';
+import { programOf } from '../../../actors/programs/process-plan.ts';
 import type { SavedActor } from '../../../engine/core/saved-actor.ts';
+import type { ProgramPanic } from '../../../protocol/evidence.ts';
 import type { ContainerInput, ProcessStatus, SignalSend } from '../../../protocol/messages/container.ts';
 import type { ForwardingRule, RulesApply } from '../../../protocol/messages/forwarding-rules.ts';
 import type { Packet } from '../../../protocol/messages/network.ts';
@@ -42,6 +44,10 @@ export interface ContainerRun extends Sighting {
   isNodeOutOfMemory?: boolean;
   /** When its writes first failed for lack of space. */
   diskFull?: Sighting;
+  /** The exception or panic with which its program has crashed. */
+  panic?: Sighting & Pick<ProgramPanic, 'text' | 'stack'>;
+  /** When a thread of its program computed without a pause, until the latest note of each such time. */
+  readonly busyTimes: (Sighting & RequestNotes['thread busy'])[];
   /** When it opened its first port. */
   listenedMs?: number;
   ended?: CausedEvent & { readonly status?: ProcessStatus };
@@ -73,6 +79,9 @@ export class ProcessCourses {
   readonly balancers = new Map<string, (CausedEvent & { readonly hosts: readonly string[] })[]>();
   /** The pod of each container, without what its controllers have added to its name. */
   readonly workloads = new Map<string, string>();
+  /** The containers that run users' programs, and how often one was started. */
+  readonly programs = new Set<string>();
+  programStarts = 0;
   /** The machine of each process, and when those outside of pods started and ended. */
   readonly machines = new Map<string, string>();
   readonly lives = new Map<string, (CausedEvent & { readonly isUp: boolean })[]>();
@@ -91,6 +100,10 @@ export class ProcessCourses {
     this.#objects = objects;
   }
 
+  get hasPrograms(): boolean {
+    return this.programs.size > 0;
+  }
+
   handleRecord(record: TraceRecord, atMs: number, origin: OutsideEvent | undefined): void {
     if (record.what === 'message.sent') this.#handleSent(record.message, atMs, origin);
     else if (record.what === 'message.delivered' && record.message.type === 'rules.apply')
@@ -99,6 +112,10 @@ export class ProcessCourses {
       this.running
         .get(record.address)
         ?.delays.push({ ...(record.fields as RequestNotes['cpu delayed']), ...this.#seen() });
+    else if (record.what === 'line.logged' && record.message === 'thread busy')
+      this.#addBusyTime(record.address, record.fields as RequestNotes['thread busy']);
+    else if (record.what === 'evidence.reported' && record.evidence.type === 'program.panicked')
+      this.#addPanic(record.address, record.evidence);
     else if (record.what === 'actor.spawned') this.#addActor(record, record, atMs);
     else if (record.what === 'actor.saved') {
       const saved = record.state as SavedActor;
@@ -121,6 +138,20 @@ export class ProcessCourses {
     const { table, refusal } = known;
     const found = findService(table, packet) ?? table.byNodePort.get(nodePortKey(packet.dst.port, packet.protocol));
     return found && { rule: found.rule, refusal };
+  }
+
+  #addPanic(address: string, { text, stack, isAssertion }: ProgramPanic): void {
+    const run = this.running.get(address);
+    if (run !== undefined && !isAssertion) run.panic ??= { ...this.#seen(run), text, stack };
+  }
+
+  #addBusyTime(address: string, note: RequestNotes['thread busy']): void {
+    const run = this.running.get(address);
+    if (run === undefined) return;
+    if (note.forMs > (run.busyTimes.at(-1)?.forMs ?? Infinity)) {
+      const earlier = run.busyTimes.pop()!;
+      run.busyTimes.push({ ...earlier, ...note });
+    } else run.busyTimes.push({ ...this.#seen(run), ...note });
   }
 
   #addActor(
@@ -146,7 +177,13 @@ export class ProcessCourses {
     else if (kind === 'container') {
       const own = input as ContainerInput;
       const seen = this.#seen({ address, input: own }, atMs);
-      const run: ContainerRun = { address, name: own.config.name, ...seen, input: own, ports: [], delays: [] };
+      const { name } = own.config;
+      const run: ContainerRun = { address, name, ...seen, input: own, ports: [], delays: [], busyTimes: [] };
+      const { program, node, executables } = programOf(own.config, own.workload);
+      if (program ?? node ?? executables) {
+        this.programs.add(address);
+        this.programStarts++;
+      }
       this.workloads.set(address, workloadOf(own));
       if (atMs < 0) run.listenedMs = atMs;
       run.ports.push(...((memory as AppContainerState | undefined)?.plan?.ports ?? []));

@@ -8,6 +8,8 @@ import { clusterOf, isComponent, nodeOf, unescapeToken } from '../../../protocol
 import type { TraceRecord } from '../../../protocol/trace/records.ts';
 import type { TraceHeader } from '../../../trace/format/header.ts';
 import type { TraceOutline } from '../../../trace/outline/trace-outline.ts';
+import { SecretMask } from '../../../trace/secret-mask.ts';
+import { RunLog } from '../../log/run-log.ts';
 import { clientMatcher } from '../../whatif/outside-inputs.ts';
 import { ApiOutcomes } from './api-outcomes.ts';
 import { ComplaintLog } from './complaint-log.ts';
@@ -21,6 +23,10 @@ import { SourceLines } from './source-lines.ts';
 import { TryLog } from './try-log.ts';
 import { WorkerWaits } from './worker-waits.ts';
 
+/** What the start of a user's program costs, and a step of one, in messages. */
+const programStartCost = 3000;
+const programStepCost = 5;
+
 /** The facts of a run. */
 export class RunFacts {
   readonly #current = new CurrentRecord();
@@ -30,6 +36,8 @@ export class RunFacts {
   readonly times = new RequestTimes(this.processes, this.tries);
   readonly complaints = new ComplaintLog(this.#current);
   readonly api: ApiOutcomes;
+  /** What was logged and called since the first program of a user started. */
+  readonly log: RunLog;
   readonly header: TraceHeader | undefined;
   readonly waits: WorkerWaits;
   readonly sources: SourceLines;
@@ -37,6 +45,9 @@ export class RunFacts {
   readonly beginMs: number;
   endMs = 0;
   messageCount = 0;
+  #programSteps = 0;
+  /** Whether it has every packet of the run. Only then does it show that something has not happened. */
+  isWhole: boolean;
   /** Unset by the reader of a trace that is too old to have them. */
   hasCpuNotes = true;
   readonly events: OutsideEvents;
@@ -55,6 +66,8 @@ export class RunFacts {
     this.header = header;
     this.beginMs = beginMs;
     this.#outline = outline;
+    this.log = new RunLog(beginMs, { hide: (text) => this.hideSecrets(text), lengthMax: 120 });
+    this.isWhole = !header?.leavesOutPackets && header?.source !== 'hosts';
     this.objects.handleOpening(outline?.openingObjects ?? []);
     this.waits = new WorkerWaits(header, beginMs);
     this.sources = new SourceLines(header?.story);
@@ -62,6 +75,23 @@ export class RunFacts {
     this.isClient = clientMatcher([...componentTableOf(header?.cluster?.addons).values()]);
     this.origins = new Origins(this.events, this.isClient);
     this.api = new ApiOutcomes(this.tries, this.isClient);
+  }
+
+  /** What it costs to play the run so far, in messages. Unlike CPU time, that is the same on each machine. */
+  get cost(): number {
+    return this.messageCount + programStartCost * this.processes.programStarts + programStepCost * this.#programSteps;
+  }
+
+  /** Returns a text of a program without the values of the run's Secrets. */
+  hideSecrets(text: string): string {
+    const mask = this.remember('mask', () => {
+      const made = new SecretMask({ isForExport: true });
+      for (const kind of ['Secret', 'Service', 'Pod'])
+        for (const { value } of this.objects.versions.ofKind(kind).flatMap(({ versions }) => versions))
+          made.addObject(value);
+      return made;
+    });
+    return mask.hideIn(text, true);
   }
 
   /** When the set-up was over; 0 if it never was. */
@@ -168,6 +198,9 @@ export class RunFacts {
     this.waits.handleRecord(record, atMs);
     this.api.handleRecord(record, atMs, this.origins.current);
     this.complaints.handleRecord(record);
+    if (this.processes.hasPrograms) this.log.handleRecord(record);
+    if (record.what === 'records.lost') this.isWhole = false;
+    if (record.what === 'message.delivered' && this.processes.programs.has(record.receiver)) this.#programSteps++;
     if (record.what === 'message.sent') {
       this.messageCount++;
       this.objects.versions.handleSent(record, this.#current);

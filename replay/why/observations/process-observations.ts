@@ -8,13 +8,7 @@ import { nodeOf } from '../../../protocol/subjects.ts';
 import { describeWrite } from '../../../protocol/text/api-writes.ts';
 import { describeFailure } from '../explain/tries.ts';
 import { type FailedApiRequest, isRoutine } from '../facts/api-outcomes.ts';
-import {
-  type Complaint,
-  errorReplyMessage,
-  errorResponseMessage,
-  lastLineMessage,
-  programLineMessage,
-} from '../facts/complaint-log.ts';
+import { type Complaint, errorReplyMessage, errorResponseMessage, lastLineMessage } from '../facts/complaint-log.ts';
 import { uidOfWorker } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import type { Try } from '../facts/try-log.ts';
@@ -55,7 +49,9 @@ export function targetObjectOf(facts: RunFacts, { target }: FailedApiRequest): K
 
 function observeRefusal(facts: RunFacts, request: FailedApiRequest): Observation[] {
   const { client, type, target, status, atMs, origin, witness } = request;
-  if (target.resource.startsWith('events')) return [];
+  // Components start together with the API server, so their first calls can have no answer.
+  const isOfBoot = status === undefined && request.sentMs < (facts.events.all[0]?.atMs ?? 0);
+  if (isOfBoot || target.resource.startsWith('events')) return [];
   const object =
     podOfActor(facts, client) ?? (target.resource.startsWith('leases') ? undefined : targetObjectOf(facts, request));
   const who = facts.isClient(client) ? 'A client' : facts.nameOf(client);
@@ -75,6 +71,8 @@ function observeComplaint(facts: RunFacts, { address, message, fields = {}, atMs
     { code, subject, text, weight, fromMs: atMs },
   ];
   const to = String(fields.to);
+  // The run's log has what a user's program has printed and called.
+  if (facts.processes.programs.has(address) && [lastLineMessage, 'request failed'].includes(message)) return [];
   switch (message) {
     case refusalMessage:
       return observeForbidden(facts, fields as unknown as LoggedRefusal, atMs);
@@ -97,8 +95,6 @@ function observeComplaint(facts: RunFacts, { address, message, fields = {}, atMs
       return observe('network', weights.refusal, `The kernel of ${nodeOf(address)} logged: ${fields.why}`);
     case lastLineMessage:
       return observe('log', weights.problem, `${who} exited after it logged: ${fields.text}`);
-    case programLineMessage:
-      return observe('log', weights.notable, `${who} logged: ${fields.text}`);
     default: {
       // A controller's sync also fails for a conflict, and an Event or a refusal mostly has the same error.
       const isMinor = isInfo || message === 'sync failed';

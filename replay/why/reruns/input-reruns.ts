@@ -6,7 +6,7 @@ import { canBranch, Rerun } from '../../rerun/rerun.ts';
 import { findCauses, inputsOfRun, type RecordedCause } from '../../whatif/recorded-causes.ts';
 import { missesTarget } from '../../whatif/what-if.ts';
 import { withoutCauses } from '../../whatif/without-fault.ts';
-import { nameOfClient, RunFacts } from '../facts/run-facts.ts';
+import { nameOfClient } from '../facts/run-facts.ts';
 import type { FailedRequests } from '../failed-requests.ts';
 import { plannedEditFinder, withoutEdits } from './planned-changes.ts';
 import { RerunReader, unlessActorFails } from './rerun-reader.ts';
@@ -69,7 +69,7 @@ export class InputReruns implements Reruns {
       const missed = this.candidates.filter(
         (one) => !without.includes(one) && this.#causes.get(one)?.some(({ inputs }) => inputs.some(isMissed)),
       );
-      return { facts, cost: isFirst ? this.recorded.facts.messageCount : cost, failedSteps: [], missed };
+      return { facts, cost: isFirst ? this.recorded.facts.cost : cost, failedSteps: [], missed };
     });
     rerun.engine.release();
     return played;
@@ -90,7 +90,7 @@ export class InputReruns implements Reruns {
 
   readonly #start = (entries: RepeatedRun['entries'], snapshotCount = 0): ReturnType<StartRerun> => {
     const { header } = this.#run;
-    const reader = new RerunReader(new RunFacts(undefined, header.epochMs), snapshotCount);
+    const reader = new RerunReader(header.epochMs, { snapshotCount });
     return { rerun: new Rerun({ header, entries }, { recorder: reader.recorder }), reader };
   };
 

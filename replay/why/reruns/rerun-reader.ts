@@ -8,18 +8,20 @@ import { RunFacts } from '../facts/run-facts.ts';
 
 export class RerunReader {
   readonly recorder: Recorder;
-  #facts: RunFacts;
+  readonly #beginMs: number;
+  #facts: RunFacts | undefined;
   /** All records up to the last snapshot. A run that starts from one reads them again, so it has the facts of a whole run. */
   readonly #history: TraceRecord[] = [];
   #snapshotsLeft: number;
-  #historyCount = 0;
+  #historyCost = 0;
 
-  /** The first run is read into `facts`. It will take at most `snapshotCount` snapshots. */
-  constructor(facts: RunFacts, snapshotCount = 0) {
+  /** The first run will take at most `snapshotCount` snapshots. It is not read if its facts are known. */
+  constructor(beginMs: number, { snapshotCount = 0, isKnown = false } = {}) {
+    this.#beginMs = beginMs;
     this.#snapshotsLeft = snapshotCount;
-    this.#facts = facts;
-    this.recorder = followRecords(facts.beginMs, (record) => {
-      this.#facts.handleRecord(record);
+    this.#facts = isKnown ? undefined : new RunFacts(undefined, beginMs);
+    this.recorder = followRecords(beginMs, (record) => {
+      this.#facts?.handleRecord(record);
       if (this.#snapshotsLeft > 0) this.#history.push(record);
     });
   }
@@ -30,15 +32,16 @@ export class RerunReader {
     const { length } = this.#history;
     return () => {
       this.#snapshotsLeft = 0;
-      this.#facts = new RunFacts(undefined, this.#facts.beginMs);
+      this.#facts = new RunFacts(undefined, this.#beginMs);
       for (const record of this.#history.slice(0, length)) this.#facts.handleRecord(record);
-      this.#historyCount = this.#facts.messageCount;
+      this.#historyCost = this.#facts.cost;
     };
   }
 
-  /** Ends the reading of a run. Its cost is the number of messages since its snapshot. */
+  /** Ends the reading of a run. Its cost counts from its snapshot. */
   finish(): { facts: RunFacts; cost: number } {
-    return { facts: this.#facts.finish(), cost: this.#facts.messageCount - this.#historyCount };
+    const facts = this.#facts!.finish();
+    return { facts, cost: facts.cost - this.#historyCost };
   }
 }
 

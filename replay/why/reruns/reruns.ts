@@ -28,7 +28,7 @@ export interface PlayedRerun {
   readonly failedSteps: readonly number[];
   /** The candidates that have missed their targets, so that it lacks more than was planned. */
   readonly missed: readonly CauseCandidate[];
-  /** How many messages were simulated for it. */
+  /** What was simulated for it, as `RunFacts.cost` counts. */
   readonly cost: number;
 }
 

@@ -15,7 +15,7 @@ import { otherSymptoms } from '../symptoms/trace-symptoms.ts';
 import { drawStory } from '../testing/drawn-stories.ts';
 import { harms } from '../testing/harms.ts';
 import { StoryReruns } from './story-reruns.ts';
-import { symptomTester } from './tested-answers.ts';
+import { budgetFor, symptomTester } from './tested-answers.ts';
 
 test.each([1, 2, 3, 4, 5, 6])('the story of seed %i has the same answers in both ways', (seed) => {
   const random = storyRandom(seed);
@@ -28,7 +28,8 @@ test.each([1, 2, 3, 4, 5, 6])('the story of seed %i has the same answers in both
   const failed = new FailedRequests(facts);
   const incidents = failed.incidents();
   const symptoms = [...incidents.map((one) => incidentSymptom(failed, one)), ...otherSymptoms(facts, incidents)];
-  const answersBy = (reruns: StoryReruns) => symptoms.map(symptomTester(reruns, symptoms, { isUnlimited: true }));
+  const answersBy = (reruns: StoryReruns) =>
+    symptoms.map(symptomTester(budgetFor(reruns, symptoms, { isUnlimited: true }), symptoms));
 
   // Without the times of the faults, no snapshot is taken.
   const fromStart = answersBy(new StoryReruns(story, new RunFacts(facts.header, facts.beginMs)));

@@ -4,7 +4,8 @@ import type { Story } from '../../../story/format/story.ts';
 import { elapsed, type RunContext } from '../../../story/play/run-context.ts';
 import { actionNamesIn } from '../../../story/story-actions.ts';
 import { atOnceMs } from '../../../trace/fault-reports.ts';
-import type { OutsideEvent } from '../facts/outside-events.ts';
+import type { VersionList } from '../facts/object-versions.ts';
+import { joinEventNames, type OutsideEvent } from '../facts/outside-events.ts';
 import { nameOfClient, type RunFacts } from '../facts/run-facts.ts';
 import { fromOutside } from '../facts/sightings.ts';
 import type { StepCourse } from './changed-story.ts';
@@ -75,7 +76,7 @@ export class StepLog implements StepCourse {
       const rest = later.filter(({ command }) => command?.do !== 'restart' || first?.command?.do === 'restart');
       if (first === undefined && facts.events.all.some((event) => this.isEndedBy(event, step))) repairs.push(step);
       else {
-        const what = `step ${step} (${action})`;
+        const what = (action === 'join' && describeJoin(facts, atMs)) || `step ${step} (${action})`;
         const event = first ?? { kind: 'change', what, ...fromOutside(atMs), momentMs: atMs, untilMs: atMs };
         candidates.push({ step, events: [event, ...rest] });
       }
@@ -87,6 +88,15 @@ export class StepLog implements StepCourse {
   isEndedBy({ kind, untilMs }: OutsideEvent, step: number): boolean {
     return kind === 'fault' && Math.abs(untilMs - (this.begunMs.get(step) ?? 0)) < atOnceMs;
   }
+}
+
+/** A node registers itself within this many ms. */
+const joinMs = 5000;
+
+function describeJoin({ objects }: RunFacts, atMs: number): string {
+  const isNew = ({ versions: [first] }: VersionList) => first && first.atMs >= atMs && first.atMs < atMs + joinMs;
+  const nodes = objects.versions.ofKind('Node').filter(isNew);
+  return joinEventNames(nodes.map(({ last }) => `add node ${last.metadata.name}`));
 }
 
 function flowsOf({ traffic = [] }: Story, facts: RunFacts): CauseCandidate[] {

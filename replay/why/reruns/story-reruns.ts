@@ -8,12 +8,12 @@ import { type Checkpoint, checkpointSaver } from '../../../story/play/checkpoint
 import { ClusterInvariants } from '../../../story/play/cluster-invariants.ts';
 import { newRun, type StoryRun } from '../../../story/play/play-story.ts';
 import { elapsed } from '../../../story/play/run-context.ts';
-import { combineObservers } from '../../../story/play/run-observer.ts';
+import { combineObservers, type RunObserver } from '../../../story/play/run-observer.ts';
 import { silentReporter } from '../../../story/play/run-reporter.ts';
 import { storyRandom } from '../../../story/play/story-random.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { canStartLate } from '../../../story/shared-beginning.ts';
-import { RunFacts } from '../facts/run-facts.ts';
+import type { RunFacts } from '../facts/run-facts.ts';
 import { changedStory, hasRetries } from './changed-story.ts';
 import { RerunReader, unlessActorFails } from './rerun-reader.ts';
 import { type CauseCandidate, type PlayedRerun, type RerunPlan, type Reruns, snapshotsMax } from './reruns.ts';
@@ -23,7 +23,7 @@ import { StepLog } from './step-log.ts';
 interface ReadRun {
   readonly run: StoryRun;
   readonly reader: RerunReader;
-  /** Only for a story with the clients of an adapter, whose verdict is among the invariants. */
+  /** Only where the verdict depends on them. */
   readonly invariants: ClusterInvariants | undefined;
 }
 
@@ -40,6 +40,8 @@ export class StoryReruns implements Reruns {
   readonly #steps = new StepLog();
   readonly #repairs: readonly number[];
   readonly #first: ReadRun;
+  /** Whether reruns check the invariants: for the clients of an adapter, or since one is violated. */
+  readonly #isWatched: boolean;
   readonly #snapshots: { readonly checkpoint: Checkpoint; readonly beginReading: () => void }[] = [];
 
   /** Plays the story as it was recorded, for its verdict and for snapshots. `facts` are those of its trace. */
@@ -47,15 +49,14 @@ export class StoryReruns implements Reruns {
     this.script = script;
     let isRecorded = true;
     const snapshotTimes = snapshotTimesOf(script, facts);
-    this.#first = startRun(script, new RunFacts(facts.header, facts.beginMs), snapshotTimes.length, () => {
+    const firstReader = new RerunReader(facts.beginMs, { snapshotCount: snapshotTimes.length, isKnown: true });
+    this.#first = startRun(script, firstReader, true, () => {
       if (isRecorded) this.#steps.handleInput();
     });
-    const { run, reader } = this.#first;
+    const { run, reader, invariants } = this.#first;
     this.#steps.watch(run.context);
     const onSaved = (checkpoint: Checkpoint) => this.#snapshots.push({ checkpoint, beginReading: reader.mark() });
-    const savers = snapshotTimes.map((untilMs) =>
-      checkpointSaver({ run, script, invariants: undefined }, { untilMs, onSaved }),
-    );
+    const savers = snapshotTimes.map((untilMs) => checkpointSaver({ run, script, invariants }, { untilMs, onSaved }));
     const outcome = outcomeOf(
       this.#first,
       run.play((ms) => {
@@ -65,7 +66,8 @@ export class StoryReruns implements Reruns {
     run.context.engine.release();
     isRecorded = false;
     const { stoppedAt } = this.#steps;
-    this.recorded = { ...reader.finish(), outcome, failedSteps: stoppedAt ? [stoppedAt] : [], missed: [] };
+    this.recorded = { facts, cost: facts.cost, outcome, failedSteps: stoppedAt ? [stoppedAt] : [], missed: [] };
+    this.#isWatched = clientImagesOf(script.story).size > 0 || Boolean(outcome.invariants?.violations.length);
     const { candidates, repairs } = this.#steps.findCandidates(script.story, this.recorded.facts);
     this.candidates = candidates;
     this.#repairs = repairs;
@@ -81,7 +83,7 @@ export class StoryReruns implements Reruns {
     const repairs = this.#repairs.filter((step) => events.some((event) => this.#steps.isEndedBy(event, step)));
     const omitted = [...plan.without.flatMap(({ step }) => step ?? []), ...repairs];
     const script = changedStory(this.script, this.#steps, omitted, plan);
-    const read = this.#resume(script, plan) ?? startRun(script, new RunFacts(undefined, this.recorded.facts.beginMs));
+    const read = this.#resume(script, plan) ?? this.#start(script);
     return this.#playOn(read, script, untilMs);
   }
 
@@ -89,8 +91,12 @@ export class StoryReruns implements Reruns {
   playEdited(edited: PreparedStory, times: 'as written' | 'as recorded'): PlayedRerun | undefined {
     const unchecked = { ...edited, skipsFingerprint: true };
     const script = changedStory(unchecked, this.#steps, [], { without: [] }, times === 'as recorded');
-    const read = unlessActorFails(() => startRun(script, new RunFacts(undefined, this.recorded.facts.beginMs)));
+    const read = unlessActorFails(() => this.#start(script));
     return read && this.#playOn(read, script, Infinity, { endsAtStop: true });
+  }
+
+  #start(script: PreparedStory): ReadRun {
+    return startRun(script, new RerunReader(this.recorded.facts.beginMs), this.#isWatched);
   }
 
   #playOn(read: ReadRun, script: PreparedStory, untilMs: number, { endsAtStop = false } = {}): PlayedRerun | undefined {
@@ -118,8 +124,9 @@ export class StoryReruns implements Reruns {
     const snapshot = this.#snapshots.findLast(({ checkpoint }) => checkpoint.untilMs <= Math.min(...times));
     if (snapshot === undefined || change !== undefined) return undefined;
     snapshot.beginReading();
-    snapshot.checkpoint.continueWith(script, { begin: () => ({}) }, options);
-    return this.#first;
+    const invariants = this.#isWatched ? this.#first.invariants : undefined;
+    snapshot.checkpoint.continueWith(script, invariants ?? unjudging(this.#first.invariants!), options);
+    return { ...this.#first, invariants };
   }
 }
 
@@ -132,10 +139,13 @@ function snapshotTimesOf(script: PreparedStory, facts: RunFacts): number[] {
   return times.filter((_, i) => i % every === 0);
 }
 
-function startRun(script: PreparedStory, facts: RunFacts, snapshotCount = 0, input = () => {}): ReadRun {
-  const reader = new RerunReader(facts, snapshotCount);
-  const hasClients = clientImagesOf(script.story).size > 0;
-  const invariants = hasClients ? new ClusterInvariants(script.story, { playCalm: calmRunOf(script) }) : undefined;
+/** The invariants of a snapshot go on observing, but nobody waits for their verdict. */
+function unjudging(invariants: ClusterInvariants): RunObserver {
+  return { begin: () => ({}), afterEvent: (engine) => invariants.afterEvent(engine) };
+}
+
+function startRun(script: PreparedStory, reader: RerunReader, isWatched: boolean, input = () => {}): ReadRun {
+  const invariants = isWatched ? new ClusterInvariants(script.story, { playCalm: calmRunOf(script) }) : undefined;
   const begin = (engine: Engine) => {
     engine.record({ input });
     return reader.recorder;

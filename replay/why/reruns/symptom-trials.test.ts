@@ -31,7 +31,7 @@ function play(scene: Scene) {
     hasSeeds = true,
   } = scene;
   const plans = new Map<PlayedRerun, RerunPlan>();
-  const recorded = { facts: { messageCount } as RunFacts, cost: messageCount, failedSteps: [], missed };
+  const recorded = { facts: { cost: messageCount } as RunFacts, cost: messageCount, failedSteps: [], missed };
   const rerun = (plan: RerunPlan) => {
     const played = { ...recorded };
     plans.set(played, plan);

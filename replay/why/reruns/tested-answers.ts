@@ -12,7 +12,7 @@ import { specsAround, specsCreatedBy } from '../observations/object-specs.ts';
 import { weights } from '../observations/observation.ts';
 import { graphOf, type ObservationTotal } from '../observations/run-observations.ts';
 import { chooseObservations, lineOf, linesMax } from '../observations/selection.ts';
-import { type Symptom, withProblems } from '../symptoms/symptom.ts';
+import { hasEvidence, type Symptom, withEvidence, withProblems } from '../symptoms/symptom.ts';
 import { type Counterfactual, counterfactualsOf } from './counterfactuals.ts';
 import { RerunBudget, type RerunLimits } from './rerun-budget.ts';
 import type { CauseCandidate, Reruns } from './reruns.ts';
@@ -30,23 +30,18 @@ const unknownLinkDistance = 1.5;
 /** The targets of a cause are not told apart if it has more. */
 const targetsMax = 8;
 
-/**
- * Returns a function that tests one of some symptoms. They share their reruns. `ofTargets` are reruns that can leave out
- * single targets of a step.
- */
-export function symptomTester(
-  reruns: Reruns,
-  symptoms: readonly Symptom[],
-  limits: RerunLimits = {},
-  ofTargets?: Reruns,
-) {
+/** Returns the budget for the reruns of some symptoms, which they share. */
+export function budgetFor(reruns: Reruns, symptoms: readonly Symptom[], limits: RerunLimits = {}): RerunBudget {
   const untilMs = Math.max(...symptoms.map(({ toMs, needsVerdict }) => (needsVerdict ? Infinity : toMs + 1000)));
-  const budget = new RerunBudget(reruns, untilMs, limits);
-  const targetBudget = ofTargets && new RerunBudget(ofTargets, untilMs, limits);
+  return new RerunBudget(reruns, untilMs, limits);
+}
+
+/** Returns a function that tests one of some symptoms. The reruns of `targetBudget` can leave out single targets of a step. */
+export function symptomTester(budget: RerunBudget, symptoms: readonly Symptom[], targetBudget?: RerunBudget) {
   for (const symptom of symptoms) runTrials(symptom, budget, { isBrief: true });
   return (symptom: Symptom): TestedAnswer => {
     const trials = runTrials(symptom, budget);
-    const answer = answerBy(reruns, symptom, trials);
+    const answer = answerBy(budget.reruns, symptom, trials);
     if (targetBudget === undefined || answer.proof === undefined) return answer;
     return trials.fixes.reduce((known, fix) => withTargets(known, symptom, fix, targetBudget), answer);
   };
@@ -90,12 +85,13 @@ function answerBy(reruns: Reruns, symptom: Symptom, trials: SymptomTrials): Test
   // What the fixed run lacks is a difference, and has been weighed as one.
   const fixed = fixes.slice(0, 1).map(({ played }) => played.facts);
   const proof = counterfactualsOf(trials);
-  const { seen = [] } = withProblems(facts, { ...symptom, answer: { ...answer, difference } }, [...failing, ...fixed]);
+  const shown = withEvidence(facts, { ...symptom, answer: { ...answer, difference } }, healthyRunsOf(fixes[0]));
+  const { seen = [] } = withProblems(facts, { ...symptom, answer: shown }, [...failing, ...fixed]);
   // If nothing connects the cause with the symptom, the settings around it may.
-  const isUnlinked = symptom.answer.trigger.length + difference.length + seen.length === 0;
+  const linkCount = symptom.answer.trigger.length + (shown.difference?.length ?? 0) + seen.length;
+  const isUnlinked = linkCount === 0 && !hasEvidence(shown);
   return {
-    ...answer,
-    difference,
+    ...shown,
     seen: isUnlinked ? specsAround(facts, symptom.subjects(), symptom.toMs).map(lineOf) : seen,
     reruns: describeTrials(symptom, trials).map((text) => ({
       code: 'rerun',
@@ -118,14 +114,19 @@ function unfixedTriggerOf({ candidates, recorded: { facts } }: Reruns, symptom: 
   return creation ? nameCandidate(facts, symptom, { events: [creation] }) : [];
 }
 
+function healthyRunsOf(fix: FixTrial | undefined): RunFacts[] {
+  return [fix, fix?.again].flatMap((trial) => (trial?.result === 'fixed' ? trial.played.facts : []));
+}
+
 function timeOf({ without }: FixTrial): number {
   return Math.min(...without.map(({ events }) => events[0].atMs));
 }
 
 /** The trigger is the last cause before the symptom began. The others have made it possible, and follow in their order. */
-function withTriggerFirst({ onsetMs }: Symptom, fixes: readonly FixTrial[]): FixTrial[] {
+function withTriggerFirst({ onsetMs, answer }: Symptom, fixes: readonly FixTrial[]): FixTrial[] {
   const inOrder = fixes.toSorted((a, b) => timeOf(a) - timeOf(b));
-  const trigger = inOrder.findLast((one) => timeOf(one) <= onsetMs);
+  const lastBy = (atMs: number) => inOrder.findLast((one) => timeOf(one) <= atMs);
+  const trigger = lastBy(Math.min(onsetMs, answer.seenMs ?? Infinity)) ?? lastBy(onsetMs);
   return trigger ? [trigger, ...inOrder.filter((one) => one !== trigger)] : inOrder;
 }
 
@@ -136,12 +137,15 @@ function causesOf(
 ): Pick<WhyAnswer, 'trigger' | 'enabledBy'> {
   const last = withTriggerFirst(symptom, fixes)[0]!;
   // What came after the symptom began has made it worse, as its rerun says, but has not enabled it.
-  const inOrder = fixes.filter((one) => timeOf(one) <= symptom.onsetMs).sort((a, b) => timeOf(a) - timeOf(b));
+  const inOrder = fixes
+    .filter((one) => timeOf(one) <= Math.min(symptom.onsetMs, timeOf(last)))
+    .sort((a, b) => timeOf(a) - timeOf(b));
   const name = ({ without }: FixTrial) => without.flatMap((one) => nameCandidate(facts, symptom, one));
   // What asks for the thing that fails cannot be left out, but things may have stopped working with it.
   const tested = [...cleared, ...fixes.flatMap(({ without }) => without)];
   const asking = symptom.answer.trigger.filter((link) => !tested.some((one) => namesCandidate(link, one)));
-  if (asking.some(({ event }) => (event?.atMs ?? 0) > timeOf(last)))
+  const seenMs = symptom.answer.seenMs ?? Infinity;
+  if (asking.some(({ event }) => (event?.atMs ?? 0) > timeOf(last) && (event?.atMs ?? 0) <= seenMs))
     return { trigger: asking, enabledBy: inOrder.flatMap(name) };
   return { trigger: name(last), enabledBy: inOrder.filter((one) => one !== last).flatMap(name) };
 }
@@ -169,7 +173,7 @@ function differenceOf(
   const [first, ...others] = fixes;
   if (first === undefined || symptom.isOfActors) return [];
   const events = new Set(fixes.flatMap(({ without }) => without.flatMap((one) => one.events)));
-  const healthy = [first, ...(first.again?.result === 'fixed' ? [first.again] : [])].map(({ played }) => played.facts);
+  const healthy = healthyRunsOf(first);
   const period = { fromMs: timeOf(first), toMs: symptom.toMs };
   const runs = { healthy, failing, otherFixes: others.map(({ played }) => played.facts) };
   const found = findDifferences(facts, runs, period, (symptom.fromMs + symptom.toMs) / 2);

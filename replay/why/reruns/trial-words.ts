@@ -31,7 +31,9 @@ export function describeTrials(symptom: Symptom, trials: SymptomTrials, nameOf =
   const resultOf = (trial: FixTrial) => {
     const ofOthers =
       trial.counts && trial.without.some(({ flow }) => flow && !flow.isRise) ? ' in the other flows' : '';
-    return `${describePlan(trial, nameOf)}, ${describeCounts(trial) ?? symptom.whenFixed}${ofOthers}`;
+    const isOfMore = trial.counts !== undefined && trial.counts.failedWith !== symptom.answer.requestCount;
+    const scope = ofOthers || (isOfMore ? ' in that period' : '');
+    return `${describePlan(trial, nameOf)}, ${describeCounts(trial) ?? symptom.whenFixed}${scope}`;
   };
   const singles = all.filter(({ without }) => without.length === 1);
   const list = (candidates: readonly CauseCandidate[]) => listCandidates(candidates, nameOf);

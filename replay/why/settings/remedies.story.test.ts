@@ -5,6 +5,7 @@ import { images, smallStory, workload } from '../../../story/testing/small-stori
 import { readStory } from '../explain-run.ts';
 import { FailedRequests } from '../failed-requests.ts';
 import { StoryReruns } from '../reruns/story-reruns.ts';
+import { budgetFor } from '../reruns/tested-answers.ts';
 import { symptomsOfStory } from '../symptoms/story-symptoms.ts';
 import { trySettings } from './setting-trials.ts';
 import { settingsAnswerOf } from './setting-words.ts';
@@ -13,7 +14,9 @@ function settingsOf(fields: object, isUnlimited = false) {
   const story = smallStory(fields);
   const { facts, outcome } = readStory(story)!;
   const [symptom] = symptomsOfStory(new FailedRequests(facts), outcome);
-  const trials = trySettings(new StoryReruns(story, facts), symptom!, symptom!.answer, { isUnlimited });
+  const reruns = new StoryReruns(story, facts);
+  const budget = budgetFor(reruns, [symptom!], { isUnlimited });
+  const trials = trySettings(reruns, symptom!, symptom!.answer, { budget });
   return settingsAnswerOf(symptom!, trials, story.folder).found;
 }
 

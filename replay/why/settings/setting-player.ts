@@ -1,6 +1,7 @@
 /** Plays a story with other settings, and decides whether a symptom is gone with them. */
 
 import type { PreparedStory } from '../../../story/prepared-story.ts';
+import type { RerunBudget } from '../reruns/rerun-budget.ts';
 import type { PlayedRerun } from '../reruns/reruns.ts';
 import type { StoryReruns } from '../reruns/story-reruns.ts';
 import type { Symptom, SymptomVerdict } from '../symptoms/symptom.ts';
@@ -12,18 +13,18 @@ const seedsMax = 3;
 
 export interface SettingFix extends SymptomVerdict {
   readonly changes: readonly SettingChange[];
-  /** False if no other seed has the symptom, so that the change could not be tried a second time. */
+  /** False if the change was not tried a second time: no other seed has the symptom, or the budget is spent. */
   readonly isConfirmed: boolean;
 }
 
 export class SettingPlayer {
-  /** The reruns so far. One that stops early counts in part. */
-  count = 0;
+  readonly #budget: RerunBudget;
   readonly #reruns: StoryReruns;
   readonly #symptom: Symptom;
   #control: { readonly seed: string | undefined } | undefined;
 
-  constructor(reruns: StoryReruns, symptom: Symptom) {
+  constructor(reruns: StoryReruns, symptom: Symptom, budget: RerunBudget) {
+    this.#budget = budget;
     this.#reruns = reruns;
     this.#symptom = symptom;
   }
@@ -33,15 +34,14 @@ export class SettingPlayer {
     const { script, recorded } = this.#reruns;
     const edited = withChanges(script, changes);
     const played = this.#reruns.playEdited(edited, 'as written');
-    // A story whose first manifests are refused stops at once.
-    this.count += played?.outcome?.stop ? Math.min(1, played.cost / recorded.cost) : 1;
+    this.#budget.pay(played);
     if (played?.outcome === undefined || played.outcome.stop) return undefined;
     const verdict = this.#judge(played);
     if (verdict.result !== 'fixed' || isStillStuck(recorded, played, this.#symptom.answer)) return undefined;
     if (asksLess(recorded, played, leftOut) || breaksMore(recorded, played)) return undefined;
     // Any change shifts a run a little, so among many some fix by chance.
     this.#control ??= { seed: this.#findFailingSeed() };
-    const { seed } = this.#control;
+    const seed = this.#budget.allows(1) ? this.#control.seed : undefined;
     if (seed !== undefined && this.#resultWith(edited, seed) !== 'fixed') return undefined;
     return { ...verdict, changes, isConfirmed: seed !== undefined };
   }
@@ -49,16 +49,18 @@ export class SettingPlayer {
   #findFailingSeed(): string | undefined {
     const { script } = this.#reruns;
     const seeds = Array.from({ length: seedsMax }, (_, i) => `${script.seed} again ${i + 1}`);
-    return seeds.find((seed) => ['failing', 'partial'].includes(this.#resultWith(script, seed)));
+    return seeds.find(
+      (seed) => this.#budget.allows(2) && ['failing', 'partial'].includes(this.#resultWith(script, seed)),
+    );
   }
 
   /** A symptom that is looked for at a time needs the steps at their recorded times. */
   #resultWith(script: PreparedStory, seed: string): SymptomVerdict['result'] {
-    this.count++;
     const played = this.#reruns.playEdited(
       { ...script, seed },
       this.#symptom.needsVerdict ? 'as written' : 'as recorded',
     );
+    this.#budget.pay(played);
     return played?.outcome && !played.outcome.stop ? this.#judge(played).result : 'unknown';
   }
 

@@ -1,6 +1,7 @@
 /** Tries the remedies for a symptom, and on request every setting near it. It keeps those with which the symptom is gone. */
 
 import type { WhyAnswer } from '../answers.ts';
+import type { RerunBudget } from '../reruns/rerun-budget.ts';
 import type { StoryReruns } from '../reruns/story-reruns.ts';
 import type { Symptom } from '../symptoms/symptom.ts';
 import { findOffers, joinOffers, type Offer } from './offers.ts';
@@ -9,15 +10,12 @@ import { findSettings, type SettingCandidate } from './setting-candidates.ts';
 import type { SettingChange } from './setting-change.ts';
 import { type SettingFix, SettingPlayer } from './setting-player.ts';
 
-/** The budget for settings: this many reruns, or as many as simulate this many messages. */
-const rerunsMax = 24;
-const messagesMax = 400_000;
 /** What a fix by a switch or an enum gains in rank. It points at one behaviour, where many amounts only make room. */
 const switchGain = 1.5;
 
 export interface SettingLimits {
-  /** Lifts the budget, and tries every setting near the symptom after the remedies. */
-  readonly isUnlimited?: boolean;
+  /** What the reruns for the causes have left. Without a limit, every setting near the symptom is tried after the remedies. */
+  readonly budget: RerunBudget;
   /** Called before each try, with its number. */
   readonly onTrial?: (changes: readonly SettingChange[], number: number) => void;
 }
@@ -33,7 +31,7 @@ export interface SettingTrials {
   readonly evidence: readonly SettingFix[];
   readonly tried: number;
   readonly untried: number;
-  readonly budget: number;
+  readonly isUnlimited: boolean;
 }
 
 /** `answer` is what is known of the symptom so far. */
@@ -41,15 +39,15 @@ export function trySettings(
   reruns: StoryReruns,
   symptom: Symptom,
   answer: WhyAnswer,
-  { isUnlimited, onTrial }: SettingLimits = {},
+  { budget, onTrial }: SettingLimits,
 ): SettingTrials {
   const { script } = reruns;
   const { facts } = reruns.recorded;
-  const budget = isUnlimited ? Infinity : Math.min(rerunsMax, Math.floor(messagesMax / facts.messageCount));
-  const player = new SettingPlayer(reruns, symptom);
+  const { isUnlimited } = budget;
+  const player = new SettingPlayer(reruns, symptom, budget);
   const counts = { tried: 0, untried: 0 };
   const attempt: Attempt = (changes, leftOut) => {
-    if (player.count >= budget) {
+    if (!budget.allows(1)) {
       counts.untried++;
       return undefined;
     }
@@ -59,7 +57,7 @@ export function trySettings(
   };
   const remedies = tryOffers(findOffers(script, facts, symptom, answer), attempt);
   const candidates = isUnlimited ? findSettings(script, facts, symptom.subjects(), answer) : [];
-  return { remedies, evidence: tryCandidates(candidates, remedies, attempt), ...counts, budget };
+  return { remedies, evidence: tryCandidates(candidates, remedies, attempt), ...counts, isUnlimited };
 }
 
 type Attempt = (changes: readonly SettingChange[], leftOut?: string) => SettingFix | undefined;

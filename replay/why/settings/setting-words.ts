@@ -111,8 +111,10 @@ function joinPath(names: readonly string[]): string {
     .replaceAll('.[', '[');
 }
 
-function describeEffort({ remedies, evidence, tried, untried, budget }: SettingTrials, unshown: number): string {
-  const isWhole = budget === Infinity;
+function describeEffort(
+  { remedies, evidence, tried, untried, isUnlimited: isWhole }: SettingTrials,
+  unshown: number,
+): string {
   const total = tried + untried;
   const all = isWhole ? plural(total, 'nearby change', 'nearby changes') : plural(total, 'remedy', 'remedies');
   const isNone = remedies.length + evidence.length === 0;
@@ -120,7 +122,7 @@ function describeEffort({ remedies, evidence, tried, untried, budget }: SettingT
     total === 0 && (isWhole ? 'No setting is near it.' : 'No usual remedy applies.'),
     isNone && tried > 0 && 'None found.',
     total > 0 && untried === 0 && `Tried ${all}.`,
-    untried > 0 && `Tried ${tried} of ${all}, with a budget of ${plural(budget, 'rerun', 'reruns')}.`,
+    untried > 0 && `Tried ${tried} of ${all}.`,
     unshown > 0 && `It is also gone with ${unshown} more of them.`,
     !isWhole && (isNone || untried > 0) && '--prove tries every setting nearby.',
   ];

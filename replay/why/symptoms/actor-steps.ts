@@ -22,7 +22,7 @@ export function answerAboutActors(facts: RunFacts, headline: string, all: readon
   const linkOf = ({ actor }: ActorCourse, step: ObservedStep | undefined, text: string): NamedCause => {
     const id = step?.message && { id: messageId(step.message) };
     const atMs = (step?.atMs ?? facts.beginMs) - facts.beginMs;
-    return { code: 'state', text, witnesses: [{ ...id, actor, atMs }] };
+    return { code: 'state', topic: 'step', text, witnesses: [{ ...id, actor, atMs }] };
   };
   const steps = actors
     .flatMap((course) => stepsOf(course).map((step) => ({ course, step })))
@@ -39,7 +39,7 @@ export function answerAboutActors(facts: RunFacts, headline: string, all: readon
     const parts = [state && `was in ${state}`, context && `had ${context}`].filter(Boolean);
     return linkOf(course, course.last, `${nameOf(course.address)} ${parts.join(', and ') || 'ran'}.`);
   });
-  return { headline, trigger: [], mechanism: steps, lasted: [], seen: states };
+  return { headline, isOnlyClaim: true, trigger: [], mechanism: steps, lasted: [], seen: states };
 }
 
 function stepsOf({ changes, last }: ActorCourse): readonly ObservedStep[] {

@@ -45,6 +45,7 @@ export function incidentSymptom(failed: FailedRequests, incident: RequestInciden
   };
   return {
     answer: incident,
+    failed: facts.tries.failed[(incident.requests[0] ?? 0) - 1]?.at(-1),
     fromMs: incident.fromMs,
     toMs: endedMs,
     // A few early failures may be chance.

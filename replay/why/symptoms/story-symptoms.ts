@@ -1,10 +1,11 @@
-/** The failed expectations of a story, and the step at which it has stopped, as symptoms. */
+/** The failed claims of a story as symptoms: its expectations, its invariants, and the step at which it has stopped. */
 
 import { matchesLabels, parseSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { Deployment } from '../../../protocol/objects.ts';
-import type { Cause } from '../../../protocol/reasons/cause.ts';
+import type { FailedClaim } from '../../../protocol/reasons/cause.ts';
+import { failedClaimsOf } from '../../../story/failed-claims.ts';
 import type { EarlyStop, ExpectationResult, RunOutcome, RunQuestion } from '../../../story/outcome.ts';
-import { answerOf, type WhyAnswer } from '../answers.ts';
+import { answerOf, type NamedCause, type WhyAnswer } from '../answers.ts';
 import { at } from '../explain/phrases.ts';
 import { sumOf } from '../explain/servers.ts';
 import { workloadsOf } from '../explain/services.ts';
@@ -17,13 +18,13 @@ import { graphOf } from '../observations/run-observations.ts';
 import type { CauseCandidate } from '../reruns/reruns.ts';
 import { explainSlowRequests } from '../slow-requests.ts';
 import { answerAboutActors } from './actor-steps.ts';
-import { clientSymptoms } from './client-symptoms.ts';
+import { violationSymptom } from './invariant-symptoms.ts';
 import { answerConditions } from './object-symptoms.ts';
 import { incidentSymptom, writeSymptoms } from './request-symptoms.ts';
 import { type Symptom, subjectsIn, verdictOf } from './symptom.ts';
 import { symptomsOfAnswers } from './trace-symptoms.ts';
 
-/** The most symptoms of one run. */
+/** With so many symptoms, each further claim gets only one. */
 const symptomsMax = 3;
 /** The share of the failed requests that an incident needs to count. */
 const leastShare = 0.05;
@@ -35,23 +36,40 @@ interface StoryFailure extends Pick<Symptom, 'whenFixed' | 'judge' | 'isAskedBy'
   readonly asks: readonly RunQuestion[];
 }
 
-/** Returns whether a run has a failed expectation or step. */
-export function hasSymptoms({ verdicts, stop }: RunOutcome): boolean {
-  return stop !== undefined || verdicts.some(({ holds }) => !holds);
+/** Returns whether a run has a failed claim. */
+export function hasSymptoms(outcome: RunOutcome): boolean {
+  return failedClaimsOf(outcome).length > 0;
 }
 
-/** Returns the symptoms in the order of the failures. `stoppedAt` is the number of the step that could not be run. */
+/**
+ * Returns the symptoms in the order of the failures. Each failed claim is among the claims of one at least.
+ * `stoppedAt` is the number of the step that could not be run.
+ */
 export function symptomsOfStory(failed: FailedRequests, outcome: RunOutcome, stoppedAt?: number): Symptom[] {
-  const { verdicts, stop } = outcome;
-  const failures = verdicts.flatMap((verdict, i) => (verdict.holds ? [] : failedExpectation(verdict, i)));
-  failures.sort((a, b) => a.atMs - b.atMs);
-  const all = [...clientSymptoms(failed.facts, outcome), ...failures.flatMap((one) => symptomsOfFailure(failed, one))];
-  if (stop !== undefined) {
-    const writes = stop.timedOut ? [] : writeSymptoms(failed.facts).filter(({ toMs }) => stop.atMs - toMs < 1000);
-    all.push(...(writes.length > 0 ? writes : symptomsOfFailure(failed, failedStep(stop, stoppedAt))));
+  const claims = new Map<Symptom, FailedClaim[]>();
+  for (const { claim, violation, index, stop } of failedClaimsOf(outcome)) {
+    const own = violation
+      ? [violationSymptom(failed.facts, violation)]
+      : stop
+        ? symptomsOfStop(failed, stop, stoppedAt)
+        : symptomsOfFailure(failed, failedExpectation(outcome.verdicts[index!]!, index!));
+    const told = [...claims.keys()];
+    const isTold = (symptom: Symptom) => (one: Symptom) =>
+      one.answer.headline === symptom.answer.headline || withoutRepeats([symptom.answer], [one.answer]).length === 0;
+    const fresh = new Set(withoutRepeats(own.map(({ answer }) => answer)));
+    const kept = own.filter(({ answer }) => fresh.has(answer)).slice(0, Math.max(1, symptomsMax - told.length));
+    for (const one of new Set(kept.map((symptom) => told.find(isTold(symptom)) ?? symptom)))
+      claims.getOrInsert(one, []).push(claim);
   }
-  const kept = new Set(withoutRepeats(all.map(({ answer }) => answer)));
-  return all.filter(({ answer }) => kept.has(answer)).slice(0, symptomsMax);
+  return [...claims].map(([symptom, own]) => ({
+    ...symptom,
+    answer: { fromMs: symptom.fromMs, ...symptom.answer, claims: own },
+  }));
+}
+
+function symptomsOfStop(failed: FailedRequests, stop: EarlyStop, step: number | undefined): Symptom[] {
+  const writes = stop.timedOut ? [] : writeSymptoms(failed.facts).filter(({ toMs }) => stop.atMs - toMs < 1000);
+  return writes.length > 0 ? writes : symptomsOfFailure(failed, failedStep(stop, step));
 }
 
 function failedExpectation({ expected, seen, atMs, asks = [] }: ExpectationResult, index: number): StoryFailure {
@@ -90,7 +108,7 @@ function symptomsOfFailure(failed: FailedRequests, { headline, atMs, asks, ...te
   const lists = asks.flatMap((question) => objectsAskedFor(facts, question, headline));
   const chains = withoutRepeats(asks.flatMap((question) => chainsFor(facts, question, headline, atMs)));
   if (ofRequests.length > 0) return [...ofRequests, ...symptomsOfAnswers(facts, chains, atMs)];
-  const own = answerOf(headline, []);
+  const own: WhyAnswer = { ...answerOf(headline, []), isOnlyClaim: true };
   const [answer = own, ...others] = chains;
   const subjects = () => [
     ...(asks.length > 0 ? lists : workloadsOf(facts)).map(({ last }) => subjectOf(facts, last)),
@@ -110,13 +128,19 @@ function symptomsOfRequests(failed: FailedRequests, question: RunQuestion): Symp
     return symptomsOfAnswers(facts, explainSlowRequests(facts, { ...question, leastMs: 0 }), question.toMs);
   if (question.about !== 'failures') return [];
   const { flows, fromMs, toMs } = question;
-  const incidents = failed.incidents(
-    ({ client, sentMs }) => flows.includes(client) && sentMs >= fromMs && sentMs < toMs,
-  );
-  const total = sumOf(incidents, ({ requests }) => requests.length);
-  return incidents
-    .filter(({ requests }, i) => i === 0 || requests.length >= leastShare * total)
-    .map((incident) => incidentSymptom(failed, incident));
+  const isCounted = (number: number) => {
+    const { client, sentMs } = failed.all[number - 1]!;
+    return flows.includes(client) && sentMs >= fromMs && sentMs < toMs;
+  };
+  // An incident is told whole, also where the claim has looked only at its end.
+  const counts = failed
+    .incidents()
+    .map((incident) => ({ incident, count: incident.requests.filter(isCounted).length }));
+  const total = sumOf(counts, ({ count }) => count);
+  return counts
+    .sort((a, b) => b.count - a.count)
+    .filter(({ count }, i) => count > 0 && (i === 0 || count >= leastShare * total))
+    .map(({ incident }) => incidentSymptom(failed, incident));
 }
 
 /** Of the objects that an expression reads, those count that it or its result names. If it names none, all do. */
@@ -165,7 +189,7 @@ function chainsFor(facts: RunFacts, question: RunQuestion, headline: string, atM
 
 /** Returns whether an answer only tells that a controller has removed its own pod, as in any rollout. */
 function isReplacement({ mechanism, lasted }: WhyAnswer): boolean {
-  const isByOwner = ({ code, text }: Cause) =>
-    code === 'deleted' && /(replica|daemon|stateful)set-controller/.test(text);
+  const isByOwner = ({ code, topic = '' }: NamedCause) =>
+    code === 'deleted' && /^(replica|daemon|stateful)set-controller/.test(topic);
   return lasted.length === 0 && mechanism.length > 0 && mechanism.every(isByOwner);
 }

@@ -1,8 +1,11 @@
 /** Something that went wrong in a run, with what its trace says about it and a way to look for it in a rerun. */
 
 import { sentencesOf } from '../../../protocol/reasons/answer-lines.ts';
+import type { Cause } from '../../../protocol/reasons/cause.ts';
 import type { WhyAnswer } from '../answers.ts';
+import { findEvidence } from '../evidence/program-evidence.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
+import type { Try } from '../facts/try-log.ts';
 import { findProblems } from '../observations/difference.ts';
 import { isSharedSubject } from '../observations/object-graph.ts';
 import { type Period, weights } from '../observations/observation.ts';
@@ -22,6 +25,8 @@ export interface Symptom extends Period {
   readonly answer: WhyAnswer;
   /** By this time it had certainly begun. */
   readonly onsetMs: number;
+  /** The first of its failed requests, if it has such. */
+  readonly failed?: Try | undefined;
   /** Says that it is gone: `the write succeeds`. */
   readonly whenFixed: string;
   /** Whether a rerun must be played to the end of its story. */
@@ -65,7 +70,7 @@ export function withProblems(facts: RunFacts, symptom: Symptom, reruns: readonly
   const { answer } = symptom;
   if (symptom.isOfActors) return answer;
   const { trigger, mechanism, difference = [] } = answer;
-  const isExplained = trigger.length > 0 && mechanism.length + difference.length > 0;
+  const isExplained = (trigger.length > 0 && mechanism.length + difference.length > 0) || hasEvidence(answer);
   const distances = graphOf(facts).distancesFrom(symptom.subjects());
   const distanceOf = ({ subject }: ObservationTotal) => {
     const distance = distances.get(subject) ?? Infinity;
@@ -78,11 +83,41 @@ export function withProblems(facts: RunFacts, symptom: Symptom, reruns: readonly
     count: Math.min(linesMax - difference.length, isExplained ? besideDifferenceMax : linesMax),
     leastScore: isExplained ? weights.problem + 0.5 : weights.minor + 0.5,
   });
-  return seen.length > 0 ? { ...answer, seen: seen.map(lineOf) } : answer;
+  return seen.length > 0 ? { ...answer, seen: [...(answer.seen ?? []), ...seen.map(lineOf)] } : answer;
+}
+
+export function hasEvidence({ exception = [], request = [], log = [] }: WhyAnswer): boolean {
+  return exception.length + request.length + log.length > 0;
+}
+
+/** Adds what users' programs have done. `healthy` are reruns without the trigger. */
+export function withEvidence(facts: RunFacts, symptom: Symptom, healthy: readonly RunFacts[] = []): WhyAnswer {
+  const { answer, failed, toMs } = symptom;
+  if (symptom.isOfActors) return answer;
+  const events = facts.events.all.filter((one) => one.what !== '' && !facts.isSetUp(one) && one.atMs <= toMs);
+  const triggerMs = Math.min(
+    ...answer.trigger.flatMap(({ event }) => (event?.kind === 'traffic' ? [] : (event?.atMs ?? []))),
+  );
+  const sinceMs = Number.isFinite(triggerMs) ? triggerMs : events.find(({ atMs }) => atMs <= symptom.onsetMs)?.momentMs;
+  const found = findEvidence(facts, { sinceMs, toMs, failed, healthy });
+  if (found === undefined) return answer;
+  const { lasted, difference = [], ...parts } = found;
+  return {
+    ...answer,
+    ...parts,
+    lasted: [...lasted, ...answer.lasted],
+    difference: [...difference, ...(answer.difference ?? [])].sort((a, b) => timeOf(a) - timeOf(b)),
+  };
+}
+
+function timeOf({ witnesses }: Cause): number {
+  return witnesses?.[0]?.atMs ?? Number.MAX_VALUE;
 }
 
 /** Returns the answer that the trace alone gives. Where it has no whole chain, that includes what was seen. */
 export function untestedAnswerOf(facts: RunFacts, symptom: Symptom): WhyAnswer {
-  const { answer } = symptom;
-  return answer.trigger.length > 0 && answer.mechanism.length > 0 ? answer : withProblems(facts, symptom);
+  const answer = withEvidence(facts, symptom);
+  return answer.trigger.length > 0 && answer.mechanism.length > 0
+    ? answer
+    : withProblems(facts, { ...symptom, answer });
 }

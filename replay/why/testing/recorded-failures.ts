@@ -12,7 +12,7 @@ import { TraceReader } from '../../../trace/trace-reader.ts';
 import { readRecordedRun } from '../../rerun/recorded-run.ts';
 import { type FailureGroup, readFailedRequests } from '../failed-requests.ts';
 import { InputReruns } from '../reruns/input-reruns.ts';
-import { symptomTester } from '../reruns/tested-answers.ts';
+import { budgetFor, symptomTester } from '../reruns/tested-answers.ts';
 import { incidentSymptom } from '../symptoms/request-symptoms.ts';
 
 /** Plays a story. `answerFor` tests the incident of a group, and `prove` returns the causes that this confirms. */
@@ -30,8 +30,9 @@ export function recordFailures(story: PreparedStory) {
     const answerFor = ({ requests: [first = 0] }: FailureGroup, unit: 'moment' | 'target') => {
       const incident = failed.incidents().find(({ requests }) => requests.includes(first))!;
       const symptom = incidentSymptom(failed, incident);
-      const ofTargets = unit === 'target' ? new InputReruns(run, failed, unit) : undefined;
-      return symptomTester(new InputReruns(run, failed), [symptom], { isUnlimited: true }, ofTargets)(symptom);
+      const budgetOf = (reruns: InputReruns) => budgetFor(reruns, [symptom], { isUnlimited: true });
+      const ofTargets = unit === 'target' ? budgetOf(new InputReruns(run, failed, unit)) : undefined;
+      return symptomTester(budgetOf(new InputReruns(run, failed)), [symptom], ofTargets)(symptom);
     };
     const prove = (group: FailureGroup) =>
       (answerFor(group, 'moment').proof ?? []).filter(({ isCause }) => isCause).map(({ event }) => event.what);

@@ -15,6 +15,7 @@ import { nameOfSignal, origins, parseSignal, type SignalInfo, signals } from '..
 import { readNow, writeNow } from '../../../kernel/transfers.ts';
 import { reportOmission } from '../../../protocol/assumptions.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
+import { noteRequest } from '../../../protocol/trace/request-notes.ts';
 import { stopEndedActors } from '../../preload/report-handler.ts';
 import type { Frame } from '../../process/network/frames.ts';
 import { deliverRelayed } from '../../process/network/relaying-host.ts';
@@ -90,10 +91,22 @@ export class LinuxStep implements Supervisor {
       });
     deliverRelayed(this.#process, frames);
     k.sendFileSignals();
+    const beforeNs = k.table.clock.nowNs;
     const nextNs = runThreads(k, this, startNs);
+    this.#noteBusyThreads(k.table.clock.nowNs - beforeNs);
     state.wakeNs = Number.isFinite(nextNs) ? Math.max(1, nextNs - state.startedMs * 1e6) : 0;
     this.#passStreams();
     this.#finish(first);
+  }
+
+  /** Notes the threads that have completed another second of computing in this step. */
+  #noteBusyThreads(stepNs: number): void {
+    for (const id of this.#state.waits.woken) {
+      const thread = this.#kernel.table.threads.get(id);
+      const busyNs = thread === undefined ? 0 : thread.cpuNs - thread.pausedCpuNs;
+      if (busyNs >= 1e9 && busyNs % 1e9 < stepNs)
+        noteRequest(this.#process.actor, 'thread busy', { forMs: busyNs / 1e6, isMain: id === thread?.process.pid });
+    }
   }
 
   /** What programs have written through mappings outlives them, unless the power is cut. */

@@ -3,6 +3,7 @@
 import { addBudget, evictUnhealthy } from './budgets.ts';
 import type { Change } from './changes.ts';
 import type { Patient, Scenario } from './patient.ts';
+import * as placement from './placement.ts';
 import * as probes from './probes.ts';
 import * as resources from './resources.ts';
 import * as rollouts from './rollouts.ts';
@@ -31,6 +32,9 @@ const orderly = ['rollout', 'pod', 'drain'] as const;
 const overload = /^(cpu-limit|node-cpu|threads|connections|program) /;
 const noRoom = /^(unschedulable|volume|admission) /;
 
+/** Only the program can mend that. */
+const blockedLoop = /^hung blocked/;
+
 const table = {
   replicas: {
     helps: [...orderly, 'node', 'zone'],
@@ -45,6 +49,22 @@ const table = {
   preStop: { helps: orderly, answers: /^(terminating SIG|endpoints )/, isGeneral: true, changesFor: delayStop },
   budget: { helps: ['drain'], answers: /^budget /, isGeneral: true, changesFor: addBudget },
   spread: { helps: ['node', 'zone'], answers: /^node-down /, isGeneral: true, changesFor: scaling.spreadPods },
+
+  together: {
+    answers: /^rollout held statefulset/,
+    caveat: 'The field cannot be changed in a StatefulSet that exists.',
+    changesFor: placement.startTogether,
+  },
+  priority: {
+    answers: /^unschedulable /,
+    caveat: 'Other pods are then evicted to make room.',
+    changesFor: placement.preferAgent,
+  },
+  affinity: {
+    answers: /^route other pod/,
+    caveat: 'Behind a proxy, all clients have its address.',
+    changesFor: placement.keepClients,
+  },
 
   stopOneFirst: {
     answers: noRoom,
@@ -82,8 +102,13 @@ const table = {
     changesFor: probes.allowSlowStart,
   },
   ownLiveness: { answers: /^probe liveness/, changesFor: probes.probeOnlyItself },
-  probeTimeout: { answers: /^probe \w+ timeoutSeconds/, isGradual: true, changesFor: probes.waitForProbes },
-  probeThreshold: { answers: /^probe (liveness|readiness)/, changesFor: probes.forgiveOneFailure },
+  probeTimeout: {
+    answers: /^probe \w+ timeoutSeconds/,
+    hides: blockedLoop,
+    isGradual: true,
+    changesFor: probes.waitForProbes,
+  },
+  probeThreshold: { answers: /^probe (liveness|readiness)/, hides: blockedLoop, changesFor: probes.forgiveOneFailure },
   quickProbe: { answers: /^(probe (delay|readiness)|endpoints stale|hung )/, changesFor: probes.probeSooner },
   grace: { answers: /^terminating SIGKILL/, isGradual: true, changesFor: extendGrace },
 

@@ -41,11 +41,14 @@ async function dispatch(words: readonly string[]): Promise<number> {
   if (words[0] === '--version' || words[0] === '-v') return printHelp(describeCode(currentCode(version())));
   const { path, command, rest } = await findCommand(rootCommand, words);
   const isHelp = (word: string) => word === '--help' || word === '-h';
+  // What follows `--` is the command of another program.
+  const ownWords = rest.includes('--') ? rest.slice(0, rest.indexOf('--')) : rest;
   if ('table' in command) {
     const [word = '--help', ...below] = rest;
     if (word === 'help') return dispatch([...(path === '' ? [] : path.split(' ')), ...below, '--help']);
     if (!isHelp(word)) throw await unknownCommand(rootCommand, path, word);
-  } else if (!rest.some(isHelp)) return runCommand(command, await parseCommandLine(rootCommand, path, command, rest));
+  } else if (!ownWords.some(isHelp))
+    return runCommand(command, await parseCommandLine(rootCommand, path, command, rest));
   return printHelp(helpOf({ path, command }));
 }
 

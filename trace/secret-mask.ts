@@ -37,6 +37,7 @@ export class SecretMask {
   readonly #nameWords = new Set<string>();
   /** The objects of a saved state can refer to each other. These have been reached, by their place. */
   #visited: Map<Place, Map<object, unknown>> | undefined;
+  #isLearning = false;
   #count = 0;
   readonly #isForExport: boolean;
 
@@ -52,15 +53,21 @@ export class SecretMask {
 
   /** Learns from a record, also from one that is not going to be shown. */
   handleRecord(record: TraceRecord): void {
-    // The state of a container has only copies, among whole files.
-    const isSaved = record.what === 'actor.saved' && Object(record.state).kind !== 'container';
-    if (isSaved || record.what === 'actor.spawned' || record.what === 'host.begun') this.hide(record);
+    if (record.what === 'actor.saved' || record.what === 'actor.spawned' || record.what === 'host.begun')
+      this.#learnFrom(record);
     const { type = '', body } = messageOf(record) ?? {};
     if (body === undefined) return;
     const { object } = Object(body);
     for (const { kv } of storedVersionsIn({ type, body })) this.addObject(kv.value);
     if (type === 'changes.plan') this.hide(body);
     else for (const one of [body, object]) this.addObject(one);
+  }
+
+  /** Searching the copies would take long: the state of a database's pod has all its files. */
+  #learnFrom(record: TraceRecord): void {
+    this.#isLearning = true;
+    this.hide(record);
+    this.#isLearning = false;
   }
 
   /** Learns the values of an object, if it is a Secret. */
@@ -118,6 +125,7 @@ export class SecretMask {
   #hide(value: unknown, place: Place): unknown {
     if (typeof value === 'string') {
       if (place === 'value') return this.#learn(value);
+      if (this.#isLearning) return value;
       if (place === 'page' && /\s/.test(value)) return this.hideIn(value, true);
       // A short annotation, such as the revision 1, equals a value only by chance.
       const isCopy = place === 'copy' || (place === 'annotation' && value.length >= formLengthMin);
@@ -132,6 +140,7 @@ export class SecretMask {
 
   #hideObject(value: object, place: Place): unknown {
     if (value instanceof Uint8Array) {
+      if (this.#isLearning) return value;
       const text = new TextDecoder().decode(value);
       return this.hideIn(text) === text ? value : masked;
     }
@@ -140,6 +149,7 @@ export class SecretMask {
     if (place === 'value' || place === 'secret' || place === 'page') return this.#hideFields(fields, place);
     if (isAboutSecrets(fields)) return this.#hideFields(fields, 'secret');
     if (fields.metadata === undefined || fields.kind === undefined) return this.#hideFields(fields, place);
+    if (this.#isLearning) return this.#hideFields(fields, 'object');
     // Many messages share one API object.
     return this.#objects.getOrInsertComputed(fields, () => this.#hideFields(fields, 'object'));
   }

@@ -4,6 +4,13 @@ import { messageId } from '../../protocol/message.ts';
 import { isProcess } from '../../protocol/subjects.ts';
 import type { MessageSent, TraceLevel, TraceRecord } from '../../protocol/trace/records.ts';
 
+/** A line of `troupe trace logs`: whose it is, what it says, and the same as JSON. */
+export interface LoggedText {
+  readonly head: string;
+  readonly text: string;
+  readonly json: () => string;
+}
+
 /** One entry of a listing. */
 export interface ListingEntry {
   readonly record: TraceRecord;
@@ -12,6 +19,8 @@ export interface ListingEntry {
    * clocks of two hosts put it after the arrival, or with `isAll`.
    */
   readonly tookMs?: number;
+  /** Set for a line of `troupe trace logs`, whose record only has its time and actor. */
+  readonly logged?: LoggedText;
 }
 
 /** Which records of a trace get an entry. */

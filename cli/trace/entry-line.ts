@@ -23,6 +23,10 @@ const verbStyles: Readonly<Record<string, TextStyle>> = {
 
 /** Formats an entry; `detail` is its content. */
 export function entryLine(entry: ListingEntry, detail: string, form: LineFormat): Line {
+  if (entry.logged !== undefined) {
+    const time = formatRecordTime(entry.record, form.beginMs);
+    return [['dim', `${time}  `], entry.logged.head, detail === '' ? '' : `  ${detail}`];
+  }
   return [...formatEntryTime(entry, form), ...formatEntryEvent(entry), detail === '' ? '' : `  ${detail}`];
 }
 

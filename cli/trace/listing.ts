@@ -21,6 +21,7 @@ import { EntryReader, type ListingEntry } from './entries.ts';
 import { entryLine, type LineFormat } from './entry-line.ts';
 import { Lanes, parseLanes } from './lanes.ts';
 import { ListingOutput, plainText } from './listing-output.ts';
+import { searchedLog, shortText } from './logs/searched-log.ts';
 import { recordData } from './record-line.ts';
 import { type Search, SearchView } from './search.ts';
 import { parseCauseId, parseRecordQuery, parseSubject, type SelectionArgs, type TraceBase } from './selection.ts';
@@ -51,6 +52,8 @@ export interface ListingRequest {
   readonly args: ListingArgs;
   readonly rawArgs: readonly string[];
   readonly search?: Search;
+  /** Whether the lines of `troupe trace logs` are listed with the records, or in their place. */
+  readonly logs?: 'also' | 'only';
 }
 
 /**
@@ -97,17 +100,22 @@ async function printListing(
   });
   const consequences = args.cause === undefined ? undefined : new CausedEvents(parseCauseId('cause', args.cause, base));
   const view = search?.isCounted ? { add: () => {} } : createView(request, paper, form, base, consequences);
-  const detailOf = ({ record }: ListingEntry) =>
-    (args.body ? bodyAsJson : shortValue)(recordBody(record, args.all === true));
+  const detailOf = ({ record, logged }: ListingEntry) =>
+    logged !== undefined
+      ? shortText(logged.text)
+      : (args.body ? bodyAsJson : shortValue)(recordBody(record, args.all === true));
   const searched = {
     lineOf: (entry: ListingEntry, detail: string) => plainText(entryLine(entry, detail, form)),
     withNames: names.withNames,
-    bodyOf: ({ record }: ListingEntry) => bodyAsJson(recordBody(record, args.all === true)),
+    bodyOf: ({ record, logged }: ListingEntry) => logged?.text ?? bodyAsJson(recordBody(record, args.all === true)),
   };
   const grep = search && new SearchView(search, searched, view, () => paper.print([['dim', '--']]));
   const shown: ListingView = grep ?? view;
+  const query = parseRecordQuery(args, request.rawArgs, base);
+  const log = reader && request.logs && searchedLog(reader, query, request.logs);
+  const records = request.logs === 'only' ? [] : selectEntries(path, source, base, request, consequences, reader);
   let isEmpty = true;
-  for await (const entries of selectEntries(path, source, base, request, consequences, reader)) {
+  for await (const entries of log?.mergeWith(records) ?? records) {
     isEmpty &&= entries.length === 0;
     for (const entry of entries) shown.add(entry, args.json && search === undefined ? '' : detailOf(entry));
     if (args.follow) shown.flush?.();
@@ -119,7 +127,7 @@ async function printListing(
   await paper.flush();
   const missing = missingLines(path, source);
   const hint = 'no record matches; troupe trace info shows what the trace contains';
-  for (const line of [...(isEmpty ? [hint] : []), ...missing]) printNote(line);
+  for (const line of [...(isEmpty ? [hint] : []), ...(log?.notes ?? []), ...missing]) printNote(line);
   if (header?.leavesOutPackets) printNote(`this trace is ${leftOutSummary}`);
   return missing.length > 0 || grep?.found === 0 ? 1 : 0;
 }
@@ -231,5 +239,5 @@ function lines(paper: ListingOutput, form: LineFormat): ListingView {
 
 /** Returns a view that prints each record as JSON, one object per line. */
 function jsonView(paper: ListingOutput): ListingView {
-  return { add: ({ record }) => paper.print([escapeJsonControls(asJson(record))]) };
+  return { add: ({ record, logged }) => paper.print([escapeJsonControls(logged?.json() ?? asJson(record))]) };
 }

@@ -70,9 +70,8 @@ function isAbout(item: LogItem, isChosen: (address: string) => boolean): boolean
 async function printItems(log: NamedLog, items: readonly LogItem[], isJson: boolean): Promise<void> {
   const paper = new ListingOutput({ isUncut: true });
   for (const item of items) {
-    const text = log.textOf(item);
-    if (isJson) paper.print([escapeJsonControls(JSON.stringify({ ...item, line: text }))]);
-    else paper.print([['dim', `${formatRecordTime({ clockMs: item.atMs }, 0)}  `], styledAs(item, text)]);
+    if (isJson) paper.print([escapeJsonControls(log.jsonOf(item))]);
+    else paper.print([['dim', `${formatRecordTime({ clockMs: item.atMs }, 0)}  `], styledAs(item, log.textOf(item))]);
     await paper.flushIfFull();
   }
   await paper.flush();

@@ -43,6 +43,34 @@ export function rerunAndCompare(run: RecordedRun, options: RerunOptions = {}): R
   }
 }
 
+/**
+ * Plays a recorded run up to a time, in ms since its beginning, and compares that part. Returns it without its later
+ * inputs. The caller releases its engine.
+ *
+ * @throws RerunDivergedError, ReplayDivergedError as `rerunAndCompare` does; RunFailure if the run stops before then
+ */
+export function rerunUntil(run: RecordedRun, atMs: number, options: RerunOptions = {}): Rerun {
+  const comparison = run.header.level === 'inputs' ? undefined : new RerunComparison(run);
+  if (comparison === undefined) {
+    // Only the next checkpoint can show that all before it is the same.
+    const next = run.entries.findIndex((entry) => !('deed' in entry) && entry.atUs >= atMs * 1000);
+    rerunAndCompare(next < 0 ? run : { ...run, entries: run.entries.slice(0, next + 1) });
+  }
+  let rerun: Rerun | undefined;
+  try {
+    rerun = new Rerun(run, comparison === undefined ? options : withComparison(comparison, options));
+    rerun.playTo(atMs);
+    comparison?.recorder.flush();
+    rerun.detach();
+    return rerun;
+  } catch (error) {
+    rerun?.engine.release();
+    throw error;
+  } finally {
+    comparison?.close();
+  }
+}
+
 function withComparison(
   comparison: RerunComparison,
   { recorder, onCheckpoint, ...options }: RerunOptions,

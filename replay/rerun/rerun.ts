@@ -44,6 +44,7 @@ export class Rerun {
   readonly cluster: Cluster;
   readonly #replay: InputReplay;
   readonly #saveState: () => SavedState;
+  readonly #stopRecording: (() => void) | undefined;
   readonly #saveBranch: (() => void) | undefined;
 
   /** Sets up the cluster as it was recorded. */
@@ -62,6 +63,7 @@ export class Rerun {
     });
     const { engine } = this;
     const [stopOwn, stopBranch] = [recorder, branch?.recorder].map((one) => one && engine.record(one));
+    this.#stopRecording = stopOwn;
     this.cluster = setUpCluster(engine, header);
     this.#replay = engine.replay(entries);
     this.#replay.onCheckpoint = (mark) => {
@@ -125,6 +127,12 @@ export class Rerun {
   playTo(ms: number): this {
     this.#replay.playTo(Math.round(ms * 1000));
     return this;
+  }
+
+  /** Drops the remaining inputs and the recorder. From here on the engine is its caller's to drive. */
+  detach(): void {
+    this.#replay.continueWith([]);
+    this.#stopRecording?.();
   }
 
   /** Continues as a modified run up to a time: recorded inputs are applied at their times, whatever has changed. */

@@ -56,6 +56,11 @@ export class LogNames {
     else if (kind === 'Service' && spec?.clusterIP) this.#services.set(spec.clusterIP, object as Service);
   }
 
+  /** Returns the pod of a container, as it was last stored. */
+  podOf(address: string): Pod | undefined {
+    return this.#pods.get(containerAddress.exec(address)?.[1] ?? '');
+  }
+
   /** Names a container by its pod, and by its own name too if the pod has several. */
   readonly nameOf = (address: string): string =>
     this.#known.getOrInsertComputed(address, () => {
@@ -68,19 +73,30 @@ export class LogNames {
       return isOnly ? pod : `${pod}/${unescapeToken(container)}`;
     });
 
+  podNameOf(container: string): string {
+    return this.nameOf(container).split('/')[0] ?? '';
+  }
+
   /** An address that several pods have had stays an address. */
   readonly nameOfIp = (ip: string): string => {
     const [pod, other] = this.#podsByIp.get(ip) ?? [];
     return this.#services.get(ip)?.metadata.name ?? (pod !== undefined && other === undefined ? pod : ip);
   };
 
-  /** Returns the addresses of actors, and the IPs of Services and pods, that a name stands for. @throws UsageError */
-  select(text: string): readonly string[] {
-    const subjects = this.#subjects();
+  /** Returns the addresses of actors, and the IPs of Services and pods, that a name stands for. */
+  find(text: string): readonly string[] {
     const [first = '', second] = text.split(/\/(.*)/s);
     const kind = second === undefined ? undefined : (kindNamed(first)?.kind ?? first).toLowerCase();
-    const found = subjects.filter((one) => one.name === text || (one.kind === kind && one.name === second));
-    if (found.length > 0) return found.map(({ member }) => member);
+    const found = this.#subjects().filter((one) => one.name === text || (one.kind === kind && one.name === second));
+    return found.map(({ member }) => member);
+  }
+
+  /** The same for a name that must stand for something. @throws UsageError */
+  select(text: string): readonly string[] {
+    const found = this.find(text);
+    if (found.length > 0) return found;
+    const [, second] = text.split(/\/(.*)/s);
+    const subjects = this.#subjects();
     const close = closestWord(second ?? text, new Set(subjects.map(({ name }) => name)));
     const fix =
       close === undefined || close === second ? 'omit it to see the names of all' : `did you mean "${close}"?`;
@@ -97,7 +113,7 @@ export class LogNames {
     for (const member of this.#containers) {
       const [, uid = '', container = ''] = containerAddress.exec(member) ?? [];
       const pod = this.#pods.get(uid);
-      const shown = this.nameOf(member).split('/')[0] ?? '';
+      const shown = this.podNameOf(member);
       for (const name of [shown, pod?.metadata.name ?? shown])
         subjects.push(
           { kind: 'pod', name, member },

@@ -39,6 +39,10 @@ export class NamedLog {
     return item.container === undefined ? `== ${item.kind}: ${item.text}` : `== ${nameOf(item.container)} ${item.text}`;
   }
 
+  jsonOf(item: LogItem): string {
+    return JSON.stringify({ ...item, line: this.textOf(item) });
+  }
+
   /** Says of which containers lines are missing, among those that are shown. */
   notes(isShown: (address: string) => boolean = () => true): readonly string[] {
     const header = headerOf(this.#reader);

@@ -4,6 +4,7 @@ import { decodeBytes } from '../../protocol/byte-text.ts';
 import { messageId } from '../../protocol/message.ts';
 import type { Payload } from '../../protocol/messages/network.ts';
 import { ByteStream } from './byte-stream.ts';
+import { patienceMs } from './connection-log.ts';
 import type { Call } from './entries.ts';
 import type { Conversation, DecodedCall, DecodedCalls } from './protocols/decoder.ts';
 import { describeRequest, describeResponse, type HttpContent, http } from './protocols/http.ts';
@@ -21,7 +22,17 @@ export interface OrderedCall {
 const decoders = [...serverProtocols, http];
 const unknownAnswer = { expectsAnswer: false, isAnswerUnknown: true } as const;
 
-export function callsOf(connection: RecordedConnection, words: ValueWords): readonly OrderedCall[] {
+/** `endMs` is the time of the last record. */
+export function callsOf(connection: RecordedConnection, words: ValueWords, endMs: number): readonly OrderedCall[] {
+  return readCalls(connection, words).map((call) => {
+    const { expectsAnswer, answer, atMs } = call.entry;
+    const isUnderWay =
+      expectsAnswer && answer === undefined && connection.end === undefined && endMs - atMs < patienceMs;
+    return isUnderWay ? { ...call, entry: { ...call.entry, ...unknownAnswer } } : call;
+  });
+}
+
+function readCalls(connection: RecordedConnection, words: ValueWords): readonly OrderedCall[] {
   const whole = connection.calls.flatMap((call) => wholeCallOf(connection, call, words));
   if (!connection.hasData) return whole;
   const { data, first, gapOrder = Number.POSITIVE_INFINITY } = connection;

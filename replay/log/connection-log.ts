@@ -8,8 +8,8 @@ import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.
 import type { ConnectionChange } from './entries.ts';
 import { type Moment, RecordedConnection, type SentPacket, type Side } from './recorded-connection.ts';
 
-/** An attempt that is younger than this when the records end may still get its answer: it has sent only one SYN. */
-const firstResendMs = 1000;
+/** An attempt or a call that is younger than this when the records end may still get its answer. */
+export const patienceMs = 1000;
 
 /** The roles in the addresses of clients outside the cluster. */
 const outsideRoles = /^[^.]+\.(host|client|actor)\./;
@@ -44,7 +44,7 @@ export class ConnectionLog {
   /** Returns the changes of all connections, if the records end at this time. */
   changes(endMs: number): readonly NotedChange[] {
     const waiting = [...this.#open.values()].flatMap((open) => [...open]).filter(({ isOpening }) => isOpening);
-    const unanswered = waiting.filter(({ first }) => endMs - first.sent.atMs >= firstResendMs);
+    const unanswered = waiting.filter(({ first }) => endMs - first.sent.atMs >= patienceMs);
     return [...this.#changes, ...unanswered.flatMap((connection) => unansweredAttempt(connection, endMs))];
   }
 
@@ -79,11 +79,16 @@ export class ConnectionLog {
 
   #handlePacket(message: RecordedMessage, sent: Moment): void {
     const packet = message.body as Packet;
-    const { payload, origin, flow } = packet;
+    const { payload, origin } = packet;
     const side = isFromClient(packet) ? 'client' : 'server';
     // The hops on its way send it again.
     if (side === 'client' ? message.from !== origin : payload.kind === 'data' && !isContainer(message.from)) return;
-    if (lookupOf(packet) !== undefined) return;
+    if (lookupOf(packet) === undefined) this.#addPacket(message, side, sent);
+  }
+
+  #addPacket(message: RecordedMessage, side: Side, sent: Moment): RecordedConnection {
+    const packet = message.body as Packet;
+    const { payload, flow } = packet;
     const one: SentPacket = { side, payload, from: message.from, seq: message.seq, sent, arrived: undefined };
     const connection = this.connections.get(flow) ?? this.#begin(packet, one);
     if (payload.kind === 'accepted') this.#accept(connection, payload.connection.server, message, sent);
@@ -94,6 +99,7 @@ export class ConnectionLog {
       this.#end(connection, 'closed', 'server', message, sent);
     // A request that has opened its own connection ends it.
     if (payload.kind === 'response' && connection.isForOneRequest) this.#forget(connection);
+    return connection;
   }
 
   #begin(packet: Packet, first: SentPacket): RecordedConnection {
@@ -137,7 +143,13 @@ export class ConnectionLog {
     if (!this.#isUser(packet.origin)) return;
     const side = isFromClient(packet) ? 'client' : 'server';
     const isAtEnd = side === 'server' ? receiver === packet.origin : packet.connection || isContainer(receiver);
-    const connection = isAtEnd ? this.connections.get(packet.flow) : undefined;
+    if (!isAtEnd) return;
+    let connection = this.connections.get(packet.flow);
+    if (lacksSending(connection, side, message)) {
+      // The records of its sender are missing, and may have more.
+      connection = this.#addPacket(message, side, { atMs, order });
+      connection.gapOrder ??= order;
+    }
     if (connection === undefined) return;
     if (side === 'client' && packet.payload.kind !== 'open') connection.server ??= receiver;
     const sent = connection.findSent(side, packet, message.seq);
@@ -201,4 +213,14 @@ function unansweredAttempt(connection: RecordedConnection, untilMs: number): rea
   const { first } = connection;
   const waitedMs = untilMs - first.sent.atMs;
   return [{ connection, moment: first.sent, id: messageId(first), change: 'unanswered', waitedMs }];
+}
+
+function lacksSending(connection: RecordedConnection | undefined, side: Side, message: RecordedMessage): boolean {
+  const packet = message.body as Packet;
+  const { payload } = packet;
+  if (payload.kind === 'accepted' || payload.kind === 'reset') return connection?.isOpening === true;
+  const isWhole = payload.kind === 'request' || payload.kind === 'response';
+  const hasBytes = payload.kind === 'data' && payload.text !== '' && packet.protocol === 'TCP';
+  const known = connection?.findSent(side, packet, message.seq);
+  return (isWhole || hasBytes) && known === undefined;
 }

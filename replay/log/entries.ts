@@ -39,7 +39,7 @@ export interface Call extends Entry, ConnectionEnds {
   readonly answer: CallAnswer | undefined;
   /** Whether the protocol owes an answer. False also where `isAnswerUnknown`. */
   readonly expectsAnswer: boolean;
-  /** Set if the server may have answered in records that are missing, or in bytes that could not be read. */
+  /** Set if the server may have answered after the last record, in missing ones, or in bytes that could not be read. */
   readonly isAnswerUnknown?: true;
 }
 

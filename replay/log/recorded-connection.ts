@@ -53,8 +53,8 @@ export class RecordedConnection {
   #openRequestCount = 0;
   /** The latest call with each of the client's numbers. */
   #callsByExchange: Map<number, WholeCall> | undefined;
-  /** The packets with bytes by the numbers of their messages, which are negative for the server's. */
-  #dataBySeq: Map<number, SentPacket> | undefined;
+  /** The packets with bytes, by `dataKeyOf`. */
+  #dataByKey: Map<number | string, SentPacket> | undefined;
 
   constructor({ flow, origin, src, dst, originalDst, payload, connection }: Packet, first: SentPacket) {
     const dialled = originalDst ?? (first.side === 'client' ? dst : src);
@@ -104,19 +104,25 @@ export class RecordedConnection {
       if (call === undefined) return;
       call.response = sent;
       this.#openRequestCount--;
-    } else if ('text' in payload && payload.text !== '' && known === undefined) {
+    } else if ('text' in payload && payload.text !== '' && known?.seq !== seq) {
       this.data.push(sent);
-      this.#dataBySeq ??= new Map();
-      this.#dataBySeq.set(side === 'client' ? seq : -seq, sent);
+      this.#dataByKey ??= new Map();
+      this.#dataByKey.set(dataKeyOf(side, packet, seq), sent);
     } else if (payload.kind !== 'accepted') return;
     this.usedMs[side] = sent.sent.atMs;
   }
 
   /** Returns the first sending of a packet. */
-  findSent(side: Side, { payload, exchange = 0, protocol }: Packet, seq: number): SentPacket | undefined {
+  findSent(side: Side, packet: Packet, seq: number): SentPacket | undefined {
+    const { payload, exchange = 0 } = packet;
     if (payload.kind === 'request') return this.#callsByExchange?.get(exchange)?.request;
     if (payload.kind === 'response') return this.#callsByExchange?.get(exchange)?.response;
-    // A datagram has another message on each hop, so its arrival is not followed.
-    return protocol === 'UDP' ? undefined : this.#dataBySeq?.get(side === 'client' ? seq : -seq);
+    return this.#dataByKey?.get(dataKeyOf(side, packet, seq));
   }
+}
+
+/** Bytes of TCP are one message from end to end. A datagram has another on each hop, so only its content tells it. */
+function dataKeyOf(side: Side, { protocol, payload }: Packet, seq: number): number | string {
+  if (protocol === 'UDP' && 'text' in payload) return `${side} ${payload.text}`;
+  return side === 'client' ? seq : -seq;
 }

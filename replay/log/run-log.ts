@@ -89,7 +89,9 @@ export class RunLog {
   }
 
   #callEntries(): readonly OrderedEntry[] {
-    return [...this.#connections.connections.values()].flatMap((connection) => callsOf(connection, this.#words));
+    return [...this.#connections.connections.values()].flatMap((connection) =>
+      callsOf(connection, this.#words, this.#endMs),
+    );
   }
 }
 

@@ -9,12 +9,13 @@ const burstMs = 2;
 /** How far around the border of two packets a secret is looked for. */
 const borderBytes = 4096;
 
-/** What comes before a password in HTTP, Redis and NATS, and the password with all that may belong to it. */
+/** What comes before a password in HTTP, Redis, NATS and PostgreSQL, and the password with all that may belong to it. */
 const credentials = [
   /((?:authorization|cookie|api-key|auth-token): ?)[^\r\n]+/gi,
   /(\r\n(?:auth|requirepass|masterauth|auth-pass)\r\n)(?:\$\d{1,9}\r\n[^\r\n]*(?:\r\n)?){1,2}/gi,
   /((?:^|\n)auth |(?:^|\n)hello \d auth )[^\r\n]+/gi,
   /("(?:pass|auth_token|jwt|sig)": ?)"(?:[^"\\]|\\.){0,4096}"?/g,
+  /(p\0\0..)[^\0]+/gs,
 ];
 
 /** Returns whether a record of TLS begins at a place: a type, and a version from SSL 3 to TLS 1.3. */

@@ -87,6 +87,8 @@ export class PostgresSession {
     const name = fields.text();
     const sql = fields.text();
     const types = fields.list(() => fields.int32());
+    // An error belongs to the statement that was being prepared, and not to this one.
+    if (this.#pending !== undefined) this.#showPendingFailure();
     const hadFailed = this.#failure !== undefined;
     this.#setPending(message, `prepare ${describeStatement(this.#conversation.words, sql)}`);
     this.#step(message, '', '1');
@@ -116,9 +118,6 @@ export class PostgresSession {
   }
 
   #setPending({ start, end }: PostgresMessage, text: string): void {
-    // An error belongs to the statement that was being prepared, and not to the next.
-    const isNext = this.#pending !== undefined && text.startsWith('prepare ');
-    if (isNext) this.#showPendingFailure();
     this.#pending = { start: this.#pending?.start ?? start, end, text };
   }
 

@@ -3,6 +3,7 @@
 import { useState } from 'preact/hooks';
 import type { Selection } from './address-state.ts';
 import { showDiagram, subjectOf } from './diagram/diagram-state.ts';
+import { focusWhenDrawn } from './focus.ts';
 import { diagramPlace, playhead, select } from './viewer.ts';
 
 interface Found {
@@ -24,8 +25,7 @@ export function FindBox() {
     const subject = diagramPlace.value && subjectOf(one.selected);
     if (subject !== undefined) showDiagram(subject);
     setText('');
-    // The keys of the page do nothing in a field.
-    document.getElementById('find')?.blur();
+    focusWhenDrawn(subject === undefined ? '.panel' : '.diagram');
   };
   const handleKey = (event: KeyboardEvent) => {
     if (event.key === 'ArrowDown') setActive(Math.min(active + 1, found.length - 1));

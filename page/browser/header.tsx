@@ -69,6 +69,11 @@ export function Header() {
         <b>{isUnnamed || run.value === undefined ? 'Troupe' : name}</b> {run.value && `${about}, seed ${seed}`}
       </p>
       <VerdictButton />
+      {run.value?.noVerdict !== undefined && (
+        <p class="wrong" title={run.value.noVerdict}>
+          Verdict unknown
+        </p>
+      )}
       <ViewSwitch />
       {isReading ? <p role="status">Reading the trace…</p> : run.value && <Sums />}
       {run.value?.change !== undefined && (

@@ -17,12 +17,6 @@ export function parseTime(text: string): number | undefined {
   return Math.round(seconds * 1000);
 }
 
-/** Returns the end of the first time in a sentence, which has it in tenths of a second. */
-export function timeIn(sentence: string): number | undefined {
-  const time = /\b\d{1,4}(:\d\d){1,2}\.\d\b/.exec(sentence)?.[0];
-  return time === undefined ? undefined : parseTime(time)! + 99.999;
-}
-
 /** Writes a time for a screen reader: `2 minutes 37 seconds`. */
 export function speakTime(ms: number): string {
   const seconds = Math.floor(Math.max(0, ms) / 1000);

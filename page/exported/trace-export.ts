@@ -15,7 +15,7 @@ import type { TraceReader } from '../../trace/trace-reader.ts';
 import { ActorPlaces } from '../diagram/actor-places.ts';
 import { FaultActs } from '../diagram/fault-acts.ts';
 import { replayStates } from '../diagram/replayed-states.ts';
-import { nameWith, notesOf, type TraceOrigin } from '../recorded/trace-page.ts';
+import { nameWith, notesOf, type TraceOrigin, whyNoVerdict } from '../recorded/trace-page.ts';
 import type { RunDescription, ShownAddon } from '../snapshot/page-messages.ts';
 import { type CompleteTrace, completeTrace } from './complete-trace.ts';
 import { embedJson } from './data-elements.ts';
@@ -114,6 +114,7 @@ function* writePage(
     source: 'trace',
     command: `troupe trace view ${shellQuote(path)}`,
     ...(lacks !== '' && { lacks }),
+    noVerdict: story === undefined ? whyNoVerdict(header) : undefined,
     ...(addons.length > 0 && { addons }),
   };
   const cluster = header?.cluster?.name ?? 'c';

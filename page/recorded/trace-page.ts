@@ -81,6 +81,13 @@ export function notesOf({ notes }: TraceOrigin, header: TraceHeader | undefined)
   return [notes ?? [], lacksObjects ? why : []].flat();
 }
 
+/** Says why a trace whose story cannot be played has no verdict; undefined if it has no story. */
+export function whyNoVerdict(header: TraceHeader | undefined): string | undefined {
+  if (header?.story === undefined || (header.changes ?? []).length > 0) return undefined;
+  const why = `A verdict comes from playing ${header.story.file} again, so this run may have failed.`;
+  return `${why} Open the trace in its project, with the code and the version of Troupe that recorded it.`;
+}
+
 /** Serves the page of one trace. */
 export class TracePage {
   readonly #reader: TraceReader;
@@ -111,7 +118,8 @@ export class TracePage {
     const notes = notesOf(origin, header).join(' ');
     const command = `troupe trace view ${shellQuote(path)}`;
     const name = nameWith(story?.file ?? path, origin);
-    const run = { name, seed, version, epochMs, source: 'trace', command, ...(notes && { lacks: notes }) } as const;
+    const lacking = { ...(notes && { lacks: notes }), noVerdict: whyNoVerdict(header) };
+    const run = { name, seed, version, epochMs, source: 'trace', command, ...lacking } as const;
     const describe = (selected: string, atMs = 0) => page.#describe(selected, atMs);
     const { thread, url } = await PageThread.start({ run, ...listener }, { describe }, header.cluster);
     page.#thread = thread;

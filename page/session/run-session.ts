@@ -17,6 +17,7 @@ import type {
   PageMessage,
   RunDescription,
   ServerMessage,
+  ShownAddon,
 } from '../snapshot/page-messages.ts';
 import { isRecordingRequest, isShowRequest } from '../snapshot/recording-requests.ts';
 import { RunHistory } from '../snapshot/run-history.ts';
@@ -223,16 +224,18 @@ export class RunSession {
     }
     if (isReadOnly) throw new Error('this page is read-only: it was opened with --page-read-only');
     if (answer === undefined) throw new Error('this run has finished and is read-only');
-    if (run.addons === undefined) checkStep(request);
+    checkStep(request, run.addons ?? []);
     return await answer(request);
   }
 }
 
-/** Refuses a step to a message that no component sends. Add-ons have types of their own. @throws Error */
-function checkStep(request: unknown): void {
+/** Refuses a step to a message that no component sends. The actors of add-ons have types of their own. @throws Error */
+function checkStep(request: unknown, addons: readonly ShownAddon[]): void {
   const { do: verb, until } = (request ?? {}) as { do?: unknown; until?: { message?: string } };
   const type = verb === 'step' ? until?.message : undefined;
+  if (type === '') throw new Error('Enter the type of a message, such as object.create.');
   if (type === undefined || type === '*' || Object.hasOwn(messagePhrases, type)) return;
+  if (addons.some(({ components }) => components.length > 0)) return;
   const nearest = closestWord(type, Object.keys(messagePhrases));
   throw new Error(`There is no message type “${type}”.${nearest === undefined ? '' : ` Did you mean ${nearest}?`}`);
 }

@@ -23,6 +23,8 @@ export interface RunDescription {
   readonly command: string;
   /** What a file of this run lacks, in words; absent where it has everything. */
   readonly lacks?: string;
+  /** Why the run of a story has no verdict here. */
+  readonly noVerdict?: string | undefined;
   /** The recording of the run, by which it can be searched, and played again with a change. */
   readonly recording?: ShownRecording;
   /** Set for a run that was played again with a change. */

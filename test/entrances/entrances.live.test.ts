@@ -209,6 +209,39 @@ describe.each(Object.entries(browsers))('in %s', (name, isInstalled) => {
     await visitor.see('3/3', '.sums');
   });
 
+  visit('the panel follows its pod through a reload, and shows a container without power as dead', async () => {
+    const url = await project.serve(up);
+    project.run('cluster step --for 15s');
+    await visitor.visit(url);
+    await visitor.click('talker', { within: '.node' });
+    await urlWith('pod');
+    await visitor.browser.reload();
+    await visitor.see('Break it', '.panel');
+    await visitor.click('container', { within: '.actor-choice' });
+    const [node] = /node-\d/.exec(await visitor.read('.panel dl'))!;
+    project.run(`fault crash ${node} --forever`);
+    await visitor.see('It is not running, so no state is active', '.panel');
+  });
+
+  visit('the site judges an edited story without steps, with a new file and its own question', async () => {
+    const server = await FolderServer.start(join(project.folder, 'site'), '/', {});
+    onTestFinished(() => server.close());
+    await visitor.visit(server.url);
+    await visitor.click('bad-rollout');
+    await visitor.click('Editor');
+    await visitor.click('New manifest');
+    const spec = { containers: [{ name: 'app', image: 'nginx' }] };
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'added', labels: { app: 'added' } }, spec };
+    await visitor.fill('new.yaml', JSON.stringify(pod), '.file');
+    await visitor.click('bad-rollout.yaml', { within: '.editor' });
+    const claims = [{ pods: { matching: 'app=added', ready: true, count: 99 } }];
+    const story = { name: 'mine', question: 'Are there 99?', manifests: 'new.yaml', expect: claims };
+    await visitor.fill('bad-rollout.yaml', JSON.stringify(story), '.file');
+    await visitor.click('Run', { within: '.editor' });
+    await visitor.see(/The story failed.*Are there 99\?/, '.story-outcome');
+    await visitor.see('added', '.node');
+  });
+
   visit('the site plays an edited manifest, and a link keeps what was done after its moment', async () => {
     const server = await FolderServer.start(join(project.folder, 'site'), '/', {});
     onTestFinished(() => server.close());

@@ -4,6 +4,7 @@ import { batch, computed, signal } from '@preact/signals';
 import type { EventRow, RowDetails, ShownDiagram } from '../../snapshot/diagram-requests.ts';
 import type { DiagramPlace, Selection } from '../address-state.ts';
 import { hasEmbedded, hasEvents } from '../data-elements.ts';
+import { focusWhenDrawn } from '../focus.ts';
 import { diagramPlace, isFollowing, isPlaying, playhead, selection } from '../viewer.ts';
 
 /** The runs in the report of a lab have no messages. */
@@ -30,7 +31,9 @@ let left: { readonly place: DiagramPlace; readonly selected: Selection | undefin
 
 /** Shows the diagram of a subject, and selects one of its messages. */
 export function showDiagram(subject: string, message?: string): void {
+  const isOpening = diagramPlace.value === undefined;
   goToPlace({ subject, message });
+  if (isOpening) focusWhenDrawn('.diagram');
 }
 
 /** Shows the episode of a sentence that was said at a time. */

@@ -51,7 +51,7 @@ function Caveats({
   diagram: ShownDiagram;
   hasRows: boolean;
 }) {
-  const { lacks } = run.value ?? {};
+  const { lacks, noVerdict } = run.value ?? {};
   const { fromMs } = diagramPlace.value ?? {};
   return (
     <>
@@ -62,7 +62,7 @@ function Caveats({
             : 'No message matches. Choose a pod, a node or a Service in the cluster, or enter another subject above.'}
         </p>
       )}
-      {[...caveats, lacks].map((text) => text && <p key={text}>{text}</p>)}
+      {[...caveats, noVerdict, lacks].map((text) => text && <p key={text}>{text}</p>)}
       {fromMs !== undefined && (
         <p>
           It begins at {formatTime(fromMs)}.{' '}

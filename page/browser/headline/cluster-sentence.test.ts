@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { type ClusterChange, packPodState, type ShownNode, type ShownReason } from '../../snapshot/cluster-change.ts';
 import { ClusterSnapshot } from '../../snapshot/cluster-snapshot.ts';
+import { setAddons } from '../shown-addons.ts';
 import { describeCluster } from './cluster-sentence.ts';
 import { describeShare } from './failing-requests.ts';
 
@@ -154,4 +155,13 @@ test.each([
   [7, 7, 'every request fails'],
 ])('%i of %i: %s', (failed, all, text) => {
   expect(describeShare(failed, all, '')).toBe(text);
+});
+
+test('a cluster with only an add-on is described by that, and by a claim that has just failed', () => {
+  const snapshot = new ClusterSnapshot();
+  snapshot.apply({ atMs: 30_000, nodes: [node('node-1')], replicas: replicas('lease', 'trying › holding') });
+  setAddons([{ components: [{ name: 'lease', token: 'lease', on: 'control-plane' }] }] as never);
+  const sentences = [describeCluster(snapshot, 30_000), describeCluster(snapshot, 30_000, 'one holder')];
+  setAddons(undefined);
+  expect(sentences).toEqual(['lease is running', '“one holder” does not hold']);
 });

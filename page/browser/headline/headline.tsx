@@ -1,8 +1,9 @@
 /** The headline of the page: what matters most now, and below it what has led to it. */
 
 import { useRef } from 'preact/hooks';
+import { judgementsOf } from '../outcome/judgements.ts';
 import { hasVerdict } from '../outcome/outcome-offers.ts';
-import { isOutcomeClosed, judgementsOf, outcome } from '../outcome/run-outcome.ts';
+import { isOutcomeClosed, outcome } from '../outcome/run-outcome.ts';
 import { showUnready } from '../reasons/unready-list.tsx';
 import { connectionState, isMoving, playhead, run, shownMs, snapshotVersion, track, trackVersion } from '../viewer.ts';
 import { describeLine, formatTime } from '../words.ts';

@@ -1,9 +1,9 @@
 /** The moments of a failed run that a viewer wants to see first. Times are ms since the start. */
 
+import type { CauseChain } from '../../../protocol/reasons/cause.ts';
 import type { RunOutcome } from '../../../story/outcome.ts';
 import type { RunTrack } from '../../snapshot/run-track.ts';
-import { timeIn } from '../words.ts';
-import { judgementsOf } from './run-outcome.ts';
+import { judgementsOf } from './judgements.ts';
 
 /** So much of the calm before the trigger is played. */
 const leadMs = 3000;
@@ -19,8 +19,7 @@ export interface FirstFailure {
 export function failureOf(outcome: RunOutcome, track: Pick<RunTrack, 'parts' | 'partMs' | 'lines'>): FirstFailure {
   const { parts, partMs } = track;
   const judgedMs = judgementsOf(outcome)[0]?.atMs ?? outcome.virtualMs;
-  const headlines = outcome.causes?.map(({ headline }) => headline) ?? outcome.why?.slice(0, 1) ?? [];
-  const answeredMs = Math.min(...headlines.flatMap((headline) => timeIn(headline) ?? []));
+  const answeredMs = earliestAnswer(outcome)?.fromMs ?? Number.POSITIVE_INFINITY;
   const lost = outcome.verdicts.find(({ holds, lost }) => !holds && lost !== undefined)?.lost;
   const fromMs = Number.isFinite(answeredMs) ? answeredMs : lost?.fromMs;
   const isOfRequests = lost !== undefined && fromMs !== undefined && fromMs >= lost.fromMs;
@@ -31,6 +30,11 @@ export function failureOf(outcome: RunOutcome, track: Pick<RunTrack, 'parts' | '
   return { atMs, shownMs: first < 0 ? atMs : Math.min(judgedMs, (first + 1) * partMs) };
 }
 
+/** Returns the answer whose symptom began first. Answers are in the order of their size. */
+function earliestAnswer({ causes = [] }: Pick<RunOutcome, 'causes'>): CauseChain | undefined {
+  return causes.toSorted((a, b) => (a.fromMs ?? Number.MAX_VALUE) - (b.fromMs ?? Number.MAX_VALUE))[0];
+}
+
 /** Returns the time of the first bad news about an object that a failed expectation names; Infinity for none. */
 function firstTroubleMs({ verdicts }: RunOutcome, lines: RunTrack['lines']): number {
   const names = verdicts.flatMap(({ asks = [] }) => asks.flatMap((ask) => (ask.about === 'objects' && ask.name) || []));
@@ -38,8 +42,12 @@ function firstTroubleMs({ verdicts }: RunOutcome, lines: RunTrack['lines']): num
   return lines.find(({ weight, text }) => weight === 'bad' && isNamed(text))?.atMs ?? Number.POSITIVE_INFINITY;
 }
 
-/** Returns the moment from which a viewer sees the failure come about: before the trigger that its answer names first. */
-export function beforeTriggerMs({ causes = [] }: RunOutcome, failureMs: number): number {
-  const triggerMs = causes[0]?.trigger[0]?.event?.atMs ?? failureMs;
-  return Math.max(0, Math.min(triggerMs, failureMs) - leadMs);
+/** Returns the moment from which a viewer sees the first failure come about: before the earliest of its triggers. */
+export function beforeTriggerMs(outcome: Pick<RunOutcome, 'causes'>, failureMs: number): number {
+  return Math.max(0, Math.min(failureMs, ...triggersMsOf(outcome)) - leadMs);
+}
+
+/** Returns when the faults and changes began that the first failure is put down to. */
+export function triggersMsOf(outcome: Pick<RunOutcome, 'causes'>): number[] {
+  return earliestAnswer(outcome)?.trigger.flatMap(({ event }) => event?.atMs ?? []) ?? [];
 }

@@ -2,7 +2,8 @@
 
 import { isStart } from '../start/start-state.ts';
 import { run } from '../viewer.ts';
-import { isOutcomeClosed, judgementsOf, outcome, runAssumptions } from './run-outcome.ts';
+import { judgementsOf } from './judgements.ts';
+import { isOutcomeClosed, outcome, runAssumptions } from './run-outcome.ts';
 
 /** Returns whether the verdict is that of the shown run. A what-if has its own in the panel. */
 export function hasVerdict(): boolean {

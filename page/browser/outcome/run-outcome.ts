@@ -22,21 +22,3 @@ export function showOutcome(ended: RunOutcome | undefined, awaitsReruns = false)
   isExplaining.value = awaitsReruns;
   runAssumptions.value = withoutCauses(ended?.assumptions, ended?.incomplete);
 }
-
-/** Something that was judged. */
-export interface Judgement {
-  readonly expected: string;
-  readonly seen: string;
-  readonly holds: boolean;
-  readonly atMs: number;
-}
-
-/** Returns the expectations, the violated invariants and an early stop: first what has failed, the earliest first. */
-export function judgementsOf({ verdicts, invariants, stop }: RunOutcome): Judgement[] {
-  const others = [
-    ...(invariants?.violations ?? []).map(({ invariant, what, atMs }) => ({ expected: invariant, seen: what, atMs })),
-    ...(stop === undefined ? [] : [{ expected: 'the story could not continue', seen: stop.what, atMs: stop.atMs }]),
-  ];
-  const failed = [...verdicts.filter(({ holds }) => !holds), ...others.map((one) => ({ ...one, holds: false }))];
-  return [...failed.sort((a, b) => a.atMs - b.atMs), ...verdicts.filter(({ holds }) => holds)];
-}

@@ -6,13 +6,14 @@ import { withoutCauses } from '../../../story/report/incomplete-lines.ts';
 import { verdictOf } from '../../../story/verdict.ts';
 import { Answers, ShareOfFailures } from '../failures/answer-parts.tsx';
 import { showFailures } from '../failures/failure-state.ts';
-import { experiments, fileOf, playedStory } from '../share/played-story.ts';
-import { isPlayedInTab } from '../tab-run.ts';
+import { introduction, isPlayedInTab } from '../tab-run.ts';
+import { plainText } from '../terminal/printed-text.ts';
 import { playFrom, speed, stayAt, track } from '../viewer.ts';
 import { formatTime } from '../words.ts';
 import { beforeTriggerMs, failureOf } from './first-failure.ts';
 import { IncompleteCauses } from './incomplete-causes.tsx';
-import { isExplaining, isOutcomeClosed, judgementsOf, outcome } from './run-outcome.ts';
+import { judgementsOf, withoutRepeats } from './judgements.ts';
+import { isExplaining, isOutcomeClosed, outcome } from './run-outcome.ts';
 
 /** Draws the result: why the story has failed, then each expectation and what came out. */
 export function StoryOutcome() {
@@ -22,8 +23,9 @@ export function StoryOutcome() {
   const verdict = verdictOf(ended);
   const words = { passed: `passed${verdictSuffix(ended, ', ')}`, incomplete: 'is incomplete', failed: 'failed' };
   const held = verdicts.filter(({ holds }) => holds).length;
-  const question = experiments.value.find(({ name }) => fileOf(name) === playedStory.value?.name)?.question;
+  const question = introduction.value?.question;
   const failed = ended.traffic.reduce((sum, { measured }) => sum + measured.failed, 0);
+  const { answers, judgements } = withoutRepeats({ answers: causes, judgements: judgementsOf(ended) });
   const watch = () => {
     speed.value = 1;
     playFrom(beforeTriggerMs(ended, failureOf(ended, track).atMs));
@@ -46,8 +48,8 @@ export function StoryOutcome() {
         </button>
       </header>
       <IncompleteCauses incomplete={incomplete} />
-      <Answers answers={causes} isFinal={!isExplaining.value} goTo={stayAt} />
-      {causes.length === 1 && <ShareOfFailures headline={causes[0]!.headline} failed={failed} />}
+      <Answers answers={answers} isFinal={!isExplaining.value} goTo={stayAt} />
+      {causes.length === 1 && <ShareOfFailures answer={causes[0]!} failed={failed} />}
       {isExplaining.value && <p class="waiting">Rerunning the story to test the causes…</p>}
       {causes.length === 0 && why !== undefined && <p>{why.join(' ')}</p>}
       {question !== undefined && <p class="question">{question}</p>}
@@ -56,7 +58,7 @@ export function StoryOutcome() {
         <p key={text}>Warning: {text}</p>
       ))}
       <ul>
-        {judgementsOf(ended).map(({ expected, seen, holds, atMs }) => (
+        {judgements.map(({ expected, seen, holds, atMs }) => (
           <li key={expected} class={holds ? 'held' : ''}>
             <button type="button" title={`Go to ${formatTime(atMs)}`} onClick={() => stayAt(atMs)}>
               <span>{holds ? '✓' : '✗'}</span> {expected}
@@ -68,9 +70,9 @@ export function StoryOutcome() {
       {crashLogs.slice(-1).map(({ pod, exitCode, lines }) => (
         <details key={pod}>
           <summary>
-            {pod} exited with {exitCode}. Its log ends with: {lines.at(-1)}
+            The log of {pod}, which exited with {exitCode}
           </summary>
-          <pre class="content">{lines.join('\n')}</pre>
+          <pre class="content">{plainText(lines.join('\n'))}</pre>
         </details>
       ))}
       {causes.length === 0 && verdicts.some(({ lost }) => lost !== undefined) && (

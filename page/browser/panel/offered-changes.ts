@@ -19,6 +19,8 @@ export interface OfferedChange {
 
 /** The nodes that are offered without being selected. */
 const nodesMax = 12;
+/** A write is an input a moment before the API server gets it, in ms. */
+const sameMomentMs = 20;
 
 const settings: readonly OfferedChange[] = [
   {
@@ -64,4 +66,10 @@ export function offeredChanges(
     return { group: 'Leave out', name: `without ${text} (${formatTime(atMs)})`, change: { without: true, atMs } };
   });
   return [...new Map([...broken, ...left, ...settings].map((one) => [JSON.stringify(one.change), one])).values()];
+}
+
+/** Returns the change that the form begins with: for a failed run, leaving out a trigger of its failure. */
+export function firstOffer(offered: readonly OfferedChange[], triggersMs: readonly number[]): OfferedChange {
+  const isTrigger = (atMs = Number.NaN) => triggersMs.some((ms) => Math.abs(ms - atMs) < sameMomentMs);
+  return offered.find(({ change }) => change.without && isTrigger(change.atMs)) ?? offered[0]!;
 }

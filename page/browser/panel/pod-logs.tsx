@@ -4,6 +4,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { ShownContainer, ShownMachine } from '../../snapshot/page-messages.ts';
 import { activePaths, describeState } from '../../snapshot/state-text.ts';
 import { hasEvents } from '../data-elements.ts';
+import { plainText } from '../terminal/printed-text.ts';
 import { actorReport, run } from '../viewer.ts';
 import { Transition } from './actor-events.tsx';
 import { PanelChart } from './chart-view.tsx';
@@ -75,7 +76,7 @@ function Log({ log }: Pick<ShownContainer, 'log'>) {
   if (log.length === 0) return <p>Nothing until now.</p>;
   return (
     <pre class="content" ref={box}>
-      {log.join('\n')}
+      {plainText(log.join('\n'))}
     </pre>
   );
 }

@@ -7,7 +7,8 @@ import type { ChangedRun } from '../../snapshot/page-messages.ts';
 import type { RunTrack, TrackPart } from '../../snapshot/run-track.ts';
 import { Command } from '../command.tsx';
 import { IncompleteCauses } from '../outcome/incomplete-causes.tsx';
-import { judgementsOf, outcome } from '../outcome/run-outcome.ts';
+import { judgementsOf } from '../outcome/judgements.ts';
+import { outcome } from '../outcome/run-outcome.ts';
 import { inputs } from '../tab-run.ts';
 import { ratesOf, requestScale } from '../time/request-scale.ts';
 import { endMs, goTo, run, track, unchangedTrack } from '../viewer.ts';
@@ -67,7 +68,9 @@ function Verdicts({ change: { verdict, fingerprint } }: { change: ChangedRun }) 
           return (
             <li key={expected}>
               {holds ? '✓' : '✗'} {expected}: {seen}
-              {before && <small>{`Original: ${before.holds ? '✓' : '✗'} ${before.seen}`}</small>}
+              {before && (
+                <small>{`Original: ${before.holds ? '✓' : '✗'} ${before.seen === seen ? 'the same' : before.seen}`}</small>
+              )}
             </li>
           );
         })}

@@ -3,6 +3,8 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { OmissibleCause } from '../../snapshot/recording-requests.ts';
 import { Command } from '../command.tsx';
+import { triggersMsOf } from '../outcome/first-failure.ts';
+import { outcome } from '../outcome/run-outcome.ts';
 import { inputs } from '../tab-run.ts';
 import {
   faultButtons,
@@ -18,7 +20,7 @@ import {
   unchangedTrack,
 } from '../viewer.ts';
 import { formatTime, parseTime } from '../words.ts';
-import { type OfferedChange, offeredChanges } from './offered-changes.ts';
+import { firstOffer, type OfferedChange, offeredChanges } from './offered-changes.ts';
 import { titleOf } from './selection-details.tsx';
 import { commandOf } from './what-if-command.ts';
 import { ChangeResult } from './what-if-result.tsx';
@@ -39,9 +41,9 @@ export function WhatIf() {
   );
 }
 
-/** Returns what can be left out of the original run. */
-function useCauses(): readonly OmissibleCause[] {
-  const [causes, setCauses] = useState<readonly OmissibleCause[]>([]);
+/** Returns what can be left out of the original run; undefined until that is known. */
+function useCauses(): readonly OmissibleCause[] | undefined {
+  const [causes, setCauses] = useState<readonly OmissibleCause[]>();
   useEffect(() => {
     void request({ do: 'causes' }).then((answer) => setCauses(Object(answer).causes ?? []));
   }, [run.value, isComplete.value, inputs.value, track.faults.size]);
@@ -50,10 +52,14 @@ function useCauses(): readonly OmissibleCause[] {
 
 function ChangeForm() {
   snapshotVersion.value;
-  const offered = offeredChanges(selection.value, titleOf, playhead.snapshot, useCauses(), faultButtons.value);
+  const causes = useCauses();
+  const offered = offeredChanges(selection.value, titleOf, playhead.snapshot, causes ?? [], faultButtons.value);
+  const triggersMs = selection.value === undefined && outcome.value !== undefined ? triggersMsOf(outcome.value) : [];
   const [chosen, choose] = useState('');
   const [value, setValue] = useState<string | undefined>(undefined);
-  const change = offered.find((one) => nameOf(one) === chosen) ?? offered[0]!;
+  const change = offered.find((one) => nameOf(one) === chosen) ?? firstOffer(offered, triggersMs);
+  // The first offer is about to change.
+  const isAwaited = chosen === '' && causes === undefined && triggersMs.length > 0;
   const time = typedTime.value ?? formatTime(nowMs.peek());
   const atMs = change.change.atMs ?? parseTime(time);
   const wanted = {
@@ -116,7 +122,7 @@ function ChangeForm() {
         <Command text={commandOf({ ...wanted, atMs }, run.value?.recording)} />
       )}
       <p>
-        <button type="submit" class="do" disabled={isChanging.value || atMs === undefined}>
+        <button type="submit" class="do" disabled={isChanging.value || isAwaited || atMs === undefined}>
           Run it
         </button>{' '}
         <button type="button" onClick={() => (panelTab.value = undefined)}>

@@ -32,6 +32,13 @@ export function styledParts(text: string): StyledPart[] {
   return parts.filter((part) => part.text !== '');
 }
 
+/** Returns a text without its control sequences. */
+export function plainText(text: string): string {
+  return styledParts(text)
+    .map((part) => part.text)
+    .join('');
+}
+
 /**
  * Adds what a command prints to what stands there. A lone `\r` begins its line again, as progress bars do, and a request
  * to clear the screen takes away all before it.

@@ -40,6 +40,9 @@ const liveSpeeds = [1, 10, 60] as const;
 /** The moment as text. It alone changes all the time. */
 const nowText = computed(() => formatTime(shownMs.value));
 
+/** A paused cluster may have gone on to a moment in which nothing has changed. */
+const endText = computed(() => formatTime(Math.max(endMs.value, shownMs.value)));
+
 /** Draws the bar. */
 export function TimeBar() {
   return (
@@ -120,7 +123,7 @@ function Pace() {
   const slowdown = isFollowing.value ? clock.value?.slowdown : undefined;
   return (
     <>
-      <span>of {formatTime(endMs.value)}</span>
+      <span>of {endText}</span>
       {isMoving() && slowdown && (
         <b class="pace">
           {slowdown.realSpeed}× real time, limited by host {slowdown.limitedBy}

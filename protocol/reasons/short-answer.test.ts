@@ -1,7 +1,7 @@
 /** The first sentence of an answer has its symptom and its cause, and nothing comes twice. */
 
 import { expect, test } from 'vitest';
-import { answerLines } from './answer-lines.ts';
+import { answerLines, newClaimsOf } from './answer-lines.ts';
 import { type Cause, type CauseChain, refutedTopic } from './cause.ts';
 
 const crash: Cause = {
@@ -52,4 +52,19 @@ test('without a trigger, the cause is the end of the mechanism, but not its back
   expect(answerLines({ ...answer, trigger: [], mechanism })[0]).toBe(
     '9 requests failed, because the container app was OOMKilled.',
   );
+});
+
+test('what came after the symptom is not given as its cause', () => {
+  expect([20_000, 26_000].map((seenMs) => answerLines({ ...answer, seenMs })[0])).toEqual([
+    '9 requests failed, because the routes of node-1 were stale.',
+    '9 requests failed, because of a fault at 0:25.0 (crash kube-proxy of node-1).',
+  ]);
+});
+
+test('a claim is not repeated, neither in a headline nor above a second answer', () => {
+  const claims = [{ text: 'no restarts', seen: '1 restart', atMs: 30_000 }];
+  const bare: CauseChain = { ...answer, claims, headline: 'The expectation failed.', isOnlyClaim: true, mechanism: [] };
+  expect(answerLines(bare)).toEqual(['It failed because of a fault at 0:25.0 (crash kube-proxy of node-1).']);
+  expect(answerLines({ ...bare, trigger: [] }, 80, false)).toEqual([]);
+  expect(newClaimsOf([bare, { ...answer, claims: structuredClone(claims) }])).toEqual([claims, []]);
 });

@@ -42,7 +42,7 @@ export interface RequestNotes {
   };
   /** A container has waited for the CPU in the last `forMs`. The processor notes that, with the ID of its busiest container. */
   'cpu delayed': { readonly code: Bottleneck; readonly forMs: number; readonly busiest: string };
-  /** A thread has computed for `forMs` without waiting or looking for work. It notes that each second. */
+  /** A thread has computed for `forMs` without waiting or looking for work. It notes that from one second on. */
   'thread busy': { readonly forMs: number; readonly isMain: boolean };
   /** A node's kernel has dropped a packet. `why` is the line that Linux logs. */
   'packet dropped': { readonly why: string };

@@ -46,7 +46,9 @@ export function unfoldCall(all: readonly LogEntry[], entry: LogEntry, untilMs: n
   const isByServer = (one: LogEntry) =>
     one.kind === 'line' ? one.container === entry.server && !isContinuation(one) : one.client === entry.server;
   const meanwhile = depth < depthMax ? all.filter((one) => one.atMs >= fromMs && one.atMs <= toMs) : [];
-  const inner = mostTelling(meanwhile.filter((one) => one !== entry && isByServer(one)));
+  const byServer = meanwhile.filter((one) => one !== entry && isByServer(one));
+  const flows = new Set(byServer.flatMap((one) => (one.kind === 'call' ? one.flow : [])));
+  const inner = mostTelling(byServer.filter((one) => one.kind !== 'connection' || !flows.has(one.flow)));
   // The end of its connection is what became of a call without an answer.
   const isEnd = (one: LogEntry) => one.kind === 'connection' && one.flow === entry.flow && one.change !== 'opened';
   const end = entry.answer?.arrivedMs === undefined ? all.find(isEnd) : undefined;

@@ -174,6 +174,8 @@ export const subjects: Readonly<Record<string, readonly string[]>> = {
   'test/upstream': ['protocol/kubernetes', 'actors/control-plane'],
   'test/why': ['replay/why'],
   'test/why/difference.story.test.ts': ['cli/trace'],
+  'test/why/entrances.story.test.ts': ['cli/trace', 'cli/run.ts', 'page/exported', 'page/recorded'],
+  'test/why/evidence.story.test.ts': ['replay/log'],
   'test/why/page-answer.live.test.ts': ['page/browser', 'page/recorded'],
   'test/why/settings.story.test.ts': ['cli/trace'],
   'test/why/statements.story.test.ts': ['cli/trace'],

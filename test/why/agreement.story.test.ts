@@ -36,7 +36,8 @@ function observe(steps: readonly object[]) {
     });
   const { outcome } = runOnce(story, silentReporter, { isWatched: false, hasPods: true, observers: [{ begin }] });
   const [ofRun = expect.unreachable()] = explainStory(story);
-  expect(recordFailures(story).failed.incidents()).toMatchObject([ofRun]);
+  const { claims: _, ...ofIncident } = ofRun;
+  expect(recordFailures(story).failed.incidents()).toMatchObject([ofIncident]);
   const { starts } = graphAt(linksOf(track.calls), snapshot, 31_000);
   expect(ofRun.mechanism.map(({ code }) => code)).toContain(starts[0]?.code);
   expect(starts).toMatchObject([{ name: 'api' }]);

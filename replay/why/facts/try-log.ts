@@ -61,9 +61,6 @@ const componentCallsMax = 200;
 /** The kubelet reports a probe within this many ms after the call that has failed it. */
 const probeReportMs = 1000;
 
-/** A program that closes a socket sooner has not timed out, but no longer needs the answer. */
-const abandonedMs = 50;
-
 /** Failures with this many ms between them have begun anew. */
 const quietMs = 10_000;
 
@@ -204,7 +201,6 @@ export class TryLog {
   }
 
   #handleFailure(client: string, note: RequestNotes['request failed'], atMs: number): void {
-    if (note.number === 0 && note.failure === 'timeout' && note.tookMs < abandonedMs) return;
     const failed = this.#tryOf(client, note, atMs, 0);
     this.last = failed;
     const onsets = this.onsets.getOrInsert(note.host, []);

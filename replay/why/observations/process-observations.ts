@@ -71,8 +71,9 @@ function observeComplaint(facts: RunFacts, { address, message, fields = {}, atMs
     { code, subject, text, weight, fromMs: atMs },
   ];
   const to = String(fields.to);
-  // The run's log has what a user's program has printed and called.
-  if (facts.processes.programs.has(address) && [lastLineMessage, 'request failed'].includes(message)) return [];
+  // The run's log has what a user's program has printed and called, but not what it has looked up.
+  const isInLog = message === lastLineMessage || (message === 'request failed' && fields.failure !== 'dns');
+  if (isInLog && facts.processes.programs.has(address)) return [];
   switch (message) {
     case refusalMessage:
       return observeForbidden(facts, fields as unknown as LoggedRefusal, atMs);

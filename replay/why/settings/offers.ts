@@ -22,6 +22,7 @@ export interface Offer {
   readonly changes: readonly SettingChange[];
   /** Whether it would take a safeguard away, unless another remedy comes with it. */
   readonly needsCompany?: boolean;
+  readonly price?: Remedy['price'];
 }
 
 /** Returns the offers of each remedy for each workload, from the smallest amount to the largest. */
@@ -63,7 +64,9 @@ function offersOf(remedy: Remedy, patient: Patient, objects: StoryObjects): Offe
     const titles = [...new Set(wanted.map(({ title }) => title))];
     // A budget that lets the only pod go protects nothing.
     const needsCompany = remedy === remedies.budget && workload.replicas === 1;
-    return [{ workload, titles, caveats: remedy.caveat ? [remedy.caveat] : [], changes, needsCompany }];
+    return [
+      { workload, titles, caveats: remedy.caveat ? [remedy.caveat] : [], changes, needsCompany, price: remedy.price },
+    ];
   });
 }
 

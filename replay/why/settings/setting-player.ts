@@ -17,6 +17,14 @@ export interface SettingFix extends SymptomVerdict {
   readonly isConfirmed: boolean;
 }
 
+/** What some changes take away by design. */
+export interface ExpectedLosses {
+  /** The subject of an object that they remove. */
+  readonly leftOut?: string | undefined;
+  /** The code of a trouble that other pods then have. */
+  readonly price?: string | undefined;
+}
+
 export class SettingPlayer {
   readonly #budget: RerunBudget;
   readonly #reruns: StoryReruns;
@@ -29,8 +37,7 @@ export class SettingPlayer {
     this.#symptom = symptom;
   }
 
-  /** `leftOut` is the subject of an object that the changes remove. */
-  findFix(changes: readonly SettingChange[], leftOut?: string): SettingFix | undefined {
+  findFix(changes: readonly SettingChange[], { leftOut, price }: ExpectedLosses): SettingFix | undefined {
     const { script, recorded } = this.#reruns;
     const edited = withChanges(script, changes);
     const played = this.#reruns.playEdited(edited, 'as written');
@@ -38,7 +45,7 @@ export class SettingPlayer {
     if (played?.outcome === undefined || played.outcome.stop) return undefined;
     const verdict = this.#judge(played);
     if (verdict.result !== 'fixed' || isStillStuck(recorded, played, this.#symptom.answer)) return undefined;
-    if (asksLess(recorded, played, leftOut) || breaksMore(recorded, played)) return undefined;
+    if (asksLess(recorded, played, leftOut) || breaksMore(recorded, played, price)) return undefined;
     // Any change shifts a run a little, so among many some fix by chance.
     this.#control ??= { seed: this.#findFailingSeed() };
     const seed = this.#budget.allows(1) ? this.#control.seed : undefined;

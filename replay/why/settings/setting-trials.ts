@@ -8,7 +8,7 @@ import { findOffers, joinOffers, type Offer } from './offers.ts';
 import { isAmount } from './other-values.ts';
 import { findSettings, type SettingCandidate } from './setting-candidates.ts';
 import type { SettingChange } from './setting-change.ts';
-import { type SettingFix, SettingPlayer } from './setting-player.ts';
+import { type ExpectedLosses, type SettingFix, SettingPlayer } from './setting-player.ts';
 
 /** What a fix by a switch or an enum gains in rank. It points at one behaviour, where many amounts only make room. */
 const switchGain = 1.5;
@@ -46,26 +46,26 @@ export function trySettings(
   const { isUnlimited } = budget;
   const player = new SettingPlayer(reruns, symptom, budget);
   const counts = { tried: 0, untried: 0 };
-  const attempt: Attempt = (changes, leftOut) => {
+  const attempt: Attempt = (changes, expected) => {
     if (!budget.allows(1)) {
       counts.untried++;
       return undefined;
     }
     counts.tried++;
     onTrial?.(changes, counts.tried);
-    return player.findFix(changes, leftOut);
+    return player.findFix(changes, expected);
   };
   const remedies = tryOffers(findOffers(script, facts, symptom, answer), attempt);
   const candidates = isUnlimited ? findSettings(script, facts, symptom.subjects(), answer) : [];
   return { remedies, evidence: tryCandidates(candidates, remedies, attempt), ...counts, isUnlimited };
 }
 
-type Attempt = (changes: readonly SettingChange[], leftOut?: string) => SettingFix | undefined;
+type Attempt = (changes: readonly SettingChange[], expected: ExpectedLosses) => SettingFix | undefined;
 
 /** Each entry of `offers` is one remedy in growing amounts. If none helps alone, those of a workload are tried together. */
 function tryOffers(offers: readonly (readonly Offer[])[], attempt: Attempt): FoundRemedy[] {
   const tryOffer = (offer: Offer): FoundRemedy | undefined => {
-    const fix = offer.needsCompany ? undefined : attempt(offer.changes);
+    const fix = offer.needsCompany ? undefined : attempt(offer.changes, offer);
     return fix && { ...fix, offer };
   };
   const found: FoundRemedy[] = [];
@@ -113,7 +113,7 @@ function tryCandidates(
   for (const candidate of candidates) {
     if ([...remedies, ...found].some((fix) => isCoveredBy(candidate, fix))) continue;
     const { rank, value, leftOut } = candidate;
-    const fix = attempt([candidate], leftOut);
+    const fix = attempt([candidate], { leftOut });
     if (fix) found.push({ ...fix, rank: rank - (value === null || isAmount(value) ? 0 : switchGain) });
   }
   return found.sort((a, b) => a.rank - b.rank);

@@ -38,14 +38,16 @@ function revisionsOf(facts: RunFacts): Map<string, Set<string>> {
 }
 
 /** Returns whether something fails in a rerun that did not before: a step, an expectation, requests, or an object at the end. */
-export function breaksMore(recorded: PlayedRerun, rerun: PlayedRerun): boolean {
+export function breaksMore(recorded: PlayedRerun, rerun: PlayedRerun, price?: string): boolean {
   const known = troublesOf(recorded.facts);
   const holding = new Set(rerun.outcome?.verdicts.filter(({ holds }) => holds).map(({ expected }) => expected));
   return (
     rerun.failedSteps.some((step) => !recorded.failedSteps.includes(step)) ||
     recorded.outcome?.verdicts.some(({ holds, expected }) => holds && !holding.has(expected)) ||
     servesWorse(recorded, rerun) ||
-    [...troublesOf(rerun.facts)].some(([subject, codes]) => [...codes].some((code) => !known.get(subject)?.has(code)))
+    [...troublesOf(rerun.facts)].some(([subject, codes]) =>
+      [...codes].some((code) => code !== price && !known.get(subject)?.has(code)),
+    )
   );
 }
 

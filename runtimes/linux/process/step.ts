@@ -99,12 +99,12 @@ export class LinuxStep implements Supervisor {
     this.#finish(first);
   }
 
-  /** Notes the threads that have completed another second of computing in this step. */
+  /** Notes the threads that have computed for over a second, four times a second. */
   #noteBusyThreads(stepNs: number): void {
     for (const id of this.#state.waits.woken) {
       const thread = this.#kernel.table.threads.get(id);
       const busyNs = thread === undefined ? 0 : thread.cpuNs - thread.pausedCpuNs;
-      if (busyNs >= 1e9 && busyNs % 1e9 < stepNs)
+      if (busyNs >= 1e9 && busyNs % 0.25e9 < stepNs)
         noteRequest(this.#process.actor, 'thread busy', { forMs: busyNs / 1e6, isMain: id === thread?.process.pid });
     }
   }

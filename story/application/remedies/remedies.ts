@@ -1,5 +1,6 @@
 /** The changes of manifests that operators make to help a workload. Runs decide which of them do, in `check` and in `why`. */
 
+import type { CauseCode } from '../../../protocol/reasons/cause.ts';
 import { addBudget, evictUnhealthy } from './budgets.ts';
 import type { Change } from './changes.ts';
 import type { Patient, Scenario } from './patient.ts';
@@ -24,6 +25,8 @@ export interface Remedy {
   readonly isGradual?: boolean;
   /** What to know before making it, which no run can show. */
   readonly caveat?: string;
+  /** The trouble that it brings on other pods by design, as its caveat says. */
+  readonly price?: CauseCode;
   /** Returns none where the workload has it already, or cannot have it. */
   changesFor(patient: Patient): Change[];
 }
@@ -57,7 +60,8 @@ const table = {
   },
   priority: {
     answers: /^unschedulable /,
-    caveat: 'Other pods are then evicted to make room.',
+    caveat: 'Other pods then give way, and may find no room.',
+    price: 'unschedulable',
     changesFor: placement.preferAgent,
   },
   affinity: {

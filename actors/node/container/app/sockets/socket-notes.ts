@@ -10,6 +10,9 @@ import type { AppContainerSelf } from '../state.ts';
 import { noteHttp } from './other-protocols.ts';
 import type { OpenSocket } from './socket-state.ts';
 
+/** A program that closes a socket sooner has not timed out, but no longer needs the answer. */
+const abandonedMs = 50;
+
 /** Handles the bytes that a program writes. */
 export function noteSent(self: AppContainerSelf, socket: OpenSocket, text: string): void {
   const { client, packet } = socket;
@@ -35,7 +38,8 @@ export function noteClosed(self: AppContainerSelf, socket: OpenSocket, how: Sock
   const isWaiting = socket.client?.line !== '' || socket.packet === undefined;
   // The look-up has its own note, and a process that has exited waits for nothing.
   const isNoted = socket.peer.ip !== '' && self.state.ended === undefined;
-  if (isNoted && (isWaiting || (how !== undefined && how !== 'end')))
+  const isAbandoned = how === undefined && self.monotonic() - (socket.client?.sinceMs ?? 0) < abandonedMs;
+  if (isNoted && !isAbandoned && (isWaiting || (how !== undefined && how !== 'end')))
     noteFailure(
       self,
       socket,

@@ -1,0 +1,57 @@
+/** For an unchanged program, an answer quotes what it has called, logged and thrown, and guesses nothing. */
+
+import { describe, expect, test } from 'vitest';
+import { answerLines, sentencesOf } from '../../protocol/reasons/answer-lines.ts';
+import type { Cause } from '../../protocol/reasons/cause.ts';
+import { all, object, patch, probe } from '../../replay/why/testing/steps.ts';
+import { canTrace } from '../linux/images/has-images.ts';
+import { storyAsker } from './asked-story.ts';
+import { tiers } from './tiers.ts';
+
+const ask = storyAsker();
+const textsOf = (links: readonly Cause[] = []) => links.map(({ text }) => text);
+const noRestart = [{ pods: { matching: 'app=web', restarts: 0, count: 1 } }];
+
+describe.skipIf(!canTrace)('the account of a program', () => {
+  test('has the call that got 401, and the Secret that it kept, without its value', async () => {
+    const secret = (token: string) => ({ stringData: { token } });
+    const story = tiers({
+      scene: 'token',
+      web: { env: [{ name: 'TOKEN', valueFrom: { secretKeyRef: { name: 'token', key: 'token' } } }] },
+      api: {
+        container: { volumeMounts: [{ name: 'token', mountPath: '/secrets' }] },
+        pod: { volumes: [{ name: 'token', secret: { secretName: 'token' } }] },
+      },
+    });
+    const answer = await ask({
+      ...story,
+      manifests: [object('v1', 'Secret', 'token', secret('first-password')), ...story.manifests],
+      story: [{ at: '15s', ...patch('secret/token', secret('second-password')) }, { delete: all('api') }],
+    });
+    const lines = answerLines(answer).join('\n');
+    expect(lines).not.toMatch(/by itself|first-password/);
+    expect(lines).toMatch(/web-\S+ → api-\S+ +GET \/\?key=\(masked\) → 401/);
+    expect(lines).toContain('| upstream said 401 to (masked)');
+    expect(lines).toMatch(/web-\S+ has secret\/token in its environment, which the change at 0:15\.0 does not reach/);
+  });
+
+  test('has its exception once, and the request that led to it', async () => {
+    const story = [{ at: '15s', hang: all('api'), for: '1.5s' }];
+    const answer = await ask({ ...tiers({ scene: 'throw' }), story, expect: noRestart });
+    expect(answer.trigger).toMatchObject([{ event: { kind: 'fault', atMs: 15_000 } }]);
+    expect(sentencesOf(answer).filter((text) => text.includes('aborted due to timeout'))).toEqual([
+      answer.exception?.[0]?.text,
+    ]);
+    expect(answer.request?.slice(0, 2)).toMatchObject([
+      { depth: 0, text: expect.stringMatching(/users → web-\S+ +GET \/ → no answer/) },
+      { depth: 1, text: expect.stringMatching(/web-\S+ → api-\S+ +GET /) },
+    ]);
+  });
+
+  test('has a blocked event loop, for which a longer timeout is no remedy', async () => {
+    const web = { container: { livenessProbe: { ...probe('/'), initialDelaySeconds: 3 } } };
+    const answer = await ask({ ...tiers({ scene: 'block', web }), traffic: [], expect: noRestart });
+    expect(textsOf(answer.mechanism).at(-1)).toMatch(/^The event loop of web-\S+ was blocked for about (5\.\d|6)s/);
+    expect(answer.settings.found).toEqual([]);
+  });
+});

@@ -154,7 +154,9 @@ const otherCommands: Record<string, (path: string) => string[][]> = {
 test('every trace command is among these', async () => {
   const { out } = await troupe('trace', '--help');
   const listed = [...out.matchAll(/^ {2}([a-z]+) {2,}[A-Z]/gm)].map(([, name]) => name);
-  expect(listed.sort()).toEqual([...Object.keys(otherCommands), 'info', 'record', 'view', 'walk', 'why'].sort());
+  expect(listed.sort()).toEqual(
+    [...Object.keys(otherCommands), 'exec', 'info', 'logs', 'record', 'view', 'walk', 'why'].sort(),
+  );
 });
 
 function embeddedIn<Value>(html: string, attribute: string): Value[] {
@@ -296,6 +298,19 @@ describe.each(kinds)('a trace of $kind', ({ kind, record, nodes, fault, isQuiet,
     expect(out + err).not.toMatch(/^left out: .*(cut|host)/m);
     const imported = parseStory(readFileSync(story, 'utf8'), { file: story, folder: join(story, '..') });
     expect(clusterSpecOf(imported.story).nodes).toHaveLength(nodes);
+  });
+
+  test('logs has its fault and its calls, or says what it lacks', async () => {
+    const { out, err } = await troupe('trace', 'logs', path);
+    if (fault !== undefined) expect(/== fault: (.*)/.exec(out)?.[1], err).toMatch(fault);
+    if (!isQuiet && !err.includes('without packets')) expect(out).toMatch(/ → web\S* {2}GET \/ → 200/);
+    expect(err).not.toMatch(/^ +at /m);
+  });
+
+  test('exec finds its moment, or refuses with the reason', async () => {
+    const { code, err } = await troupe('trace', 'exec', path, '--at', '1s', 'web', '--', 'true');
+    if (refused.includes('rerun')) expectRefusal({ code, err });
+    else expect(err).toContain('no container of "web" runs at 1s');
   });
 
   test.each(Object.keys(otherCommands))('%s works, or refuses with the reason', async (command) => {

@@ -109,7 +109,11 @@ describe('over all commands', () => {
   });
 
   test('a letter stands for one option', () => {
-    expect(clashes(letterOf, ({ name }) => name)).toEqual({});
+    expect(clashes(letterOf, ({ name }) => name)).toEqual({
+      // As in grep, and as in kubectl exec.
+      c: ['container', 'count'],
+      i: ['ignore-case', 'stdin'],
+    });
   });
 });
 
@@ -132,7 +136,7 @@ test.each([
   [
     'trace rerun x --at 5s',
     'troupe trace rerun has no option "--at"',
-    '--at is an option of troupe trace why, troupe trace whatif; see troupe trace rerun --help',
+    '--at is an option of troupe trace why, troupe trace exec, troupe trace whatif; see troupe trace rerun --help',
   ],
   ['lab run x --out a', 'troupe lab run has no option "--out"', 'did you mean "--output"?'],
   ['export x', 'there is no command "export"', 'did you mean "troupe trace export"?'],

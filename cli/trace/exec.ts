@@ -45,10 +45,7 @@ export const command = defineCommand({
     at: option('TIME', 'The moment: 90s into the trace, or 2026-01-01T00:01:30Z'),
     container: option('NAME', "The container (default: the pod's first)", { alias: 'c' }),
     stdin: flag('Passes standard input to the command, with a terminal if it is one', { alias: 'i' }),
-    timeout: option(
-      'DURATION',
-      `The virtual time that a command without a terminal may take (default: ${defaultTimeout})`,
-    ),
+    timeout: option('TIME', `The virtual time that a command without a terminal may take (default: ${defaultTimeout})`),
     ...addonArgs,
   },
   async run({ args, rawArgs }) {

@@ -148,7 +148,10 @@ describe('what cannot be followed', () => {
       [['client', 'GET / HTTP/1.1\r\n\r\n']],
       [['server', 'INFO {}\r\n']],
     ];
-    const message = fc.tuple(fc.constantFrom(...'QPBDESCAtZN12'), fc.stringMatching(/^[\0-\x02a]{0,12}$/));
+    const message = fc.tuple(
+      fc.constantFrom(...'QPBDESCAtZN12'),
+      fc.string({ unit: fc.constantFrom(...'\0\x01\x02a') }),
+    );
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 12 }),
       message.map(([type, fields]) => postgresMessage(type, fields)),
@@ -182,4 +185,14 @@ test('of TLS only the size is shown', () => {
     ['client', Buffer.from([22, 3, 1, 0, 2, 65, 66])],
   ];
   expect(callsOf(turns)).toEqual(['(7 bytes, encrypted with TLS)']);
+});
+
+test('of HTTP/2 only the bodies are shown', () => {
+  const frame = (type: number, text: string) =>
+    Buffer.from([0, 0, text.length, type, 0, 0, 0, 0, 1, ...Buffer.from(text)]);
+  const turns: Turn[] = [
+    ['client', Buffer.concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), frame(1, 'hunter2'), frame(0, 'ask')])],
+    ['server', frame(0, 'tell')],
+  ];
+  expect(callsAtAnyCut(turns)).toEqual(['HTTP/2 data ask', '→ HTTP/2 data tell']);
 });

@@ -8,6 +8,7 @@ import { patienceMs } from './connection-log.ts';
 import type { Call } from './entries.ts';
 import type { Conversation, DecodedCall, DecodedCalls } from './protocols/decoder.ts';
 import { describeRequest, describeResponse, type HttpContent, http } from './protocols/http.ts';
+import { http2 } from './protocols/http2.ts';
 import { describeBytes, hideCredentials } from './protocols/other-bytes.ts';
 import { serverProtocols } from './protocols/server-protocols.ts';
 import type { RecordedConnection, SentPacket, WholeCall } from './recorded-connection.ts';
@@ -19,7 +20,7 @@ export interface OrderedCall {
   readonly order: number;
 }
 
-const decoders = [...serverProtocols, http];
+const decoders = [...serverProtocols, http2, http];
 const unknownAnswer = { expectsAnswer: false, isAnswerUnknown: true } as const;
 
 /** `endMs` is the time of the last record. */

@@ -35,7 +35,10 @@ export async function startWatched(
   const exit = once(child, 'exit');
   await new Promise<void>((resolve, reject) => {
     let printed = '';
-    const read = (bytes: Buffer) => (printed += bytes).includes(readyLine) && resolve();
+    const read = (bytes: Buffer) => {
+      printed += bytes;
+      if (printed.includes(readyLine)) resolve();
+    };
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', read);
     exit.then(() => reject(new Error(`${program} has exited: ${printed}`)), reject);
   });

@@ -309,8 +309,9 @@ describe.each(kinds)('a trace of $kind', ({ kind, record, nodes, fault, isQuiet,
 
   test('exec finds its moment, or refuses with the reason', async () => {
     const { code, err } = await troupe('trace', 'exec', path, '--at', '1s', 'web', '--', 'true');
-    if (refused.includes('rerun')) expectRefusal({ code, err });
-    else expect(err).toContain('no container of "web" runs at 1s');
+    expectRefusal({ code, err });
+    const reason = refused.includes('rerun') ? /several hosts/ : /no container of "web" runs at 1s|a different run/;
+    expect(err).toMatch(reason);
   });
 
   test.each(Object.keys(otherCommands))('%s works, or refuses with the reason', async (command) => {

@@ -31,7 +31,7 @@ const bound = (text: string, values: string[]) => [
 ];
 
 describe('at any cut', () => {
-  test('pipelined commands of Redis have their own replies', () => {
+  test('pipelined commands of Redis have their own replies', async () => {
     const property = fc.property(fc.array(fc.tuple(word, word), { minLength: 1 }), packetSizes, (pairs, sizes) => {
       const commands = Buffer.concat(pairs.map(([key]) => redisCommand('get', key)));
       const replies = pairs.map(([, value]) => `$${Buffer.byteLength(value)}\r\n${value}\r\n`).join('');
@@ -41,10 +41,10 @@ describe('at any cut', () => {
       ];
       expect(callsOf(turns, sizes)).toEqual(pairs.map(([key, value]) => `GET ${key} → "${value}"`));
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 
-  test('an error in a pipeline of PostgreSQL belongs to its statement, and skips the rest', () => {
+  test('an error in a pipeline of PostgreSQL belongs to its statement, and skips the rest', async () => {
     const values = fc.array(word, { minLength: 1, maxLength: 6 });
     const property = fc.property(values, fc.nat(7), packetSizes, (all, failing, sizes) => {
       const done = [postgresMessage('1'), postgresMessage('2'), postgresMessage('C', 'INSERT 0 1\0')];
@@ -61,10 +61,10 @@ describe('at any cut', () => {
       const expected = all.map((value, i) => `insert $1 [${value}] ${endOf(i)}`);
       expect(callsOf([...postgresLogin, ...turns], sizes)).toEqual([loggedIn, ...expected]);
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 
-  test('pipelined requests of HTTP have their own responses', () => {
+  test('pipelined requests of HTTP have their own responses', async () => {
     const call = fc.tuple(fc.constantFrom('length', 'chunks', 'head', 'unchanged', 'continue'), word);
     const property = fc.property(fc.array(call, { minLength: 1, maxLength: 5 }), packetSizes, (calls, sizes) => {
       const sized = (body: string) => `Content-Length: ${Buffer.byteLength(body)}\r\n\r\n`;
@@ -88,13 +88,13 @@ describe('at any cut', () => {
       ];
       expect(callsOf(turns, sizes)).toEqual(expected);
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 
-  test('a Secret is masked before its value is cut, and also in bytes of no known protocol', () => {
+  test('a Secret is masked before its value is cut, and also in bytes of no known protocol', async () => {
     const options = { hide: (text: string) => text.replaceAll('hunter2', '(masked)'), lengthMax: 12 };
     const turns: Turn[] = [['client', redisCommand('set', 'k', '12345678hunter2 and more')]];
-    expect(callsAtAnyCut(turns, options)).toEqual(['SET k 12345678(mas… (24 bytes) → nothing']);
+    expect(await callsAtAnyCut(turns, options)).toEqual(['SET k 12345678(mas… (24 bytes) → nothing']);
     for (let size = 7; size < 20; size++) {
       const calls = new ConnectionRecords().open().write([['client', '<key hunter2 />']], [size]);
       expect(calls.calls({ hide: options.hide }).join('')).toBe('<key (masked) />');
@@ -141,7 +141,7 @@ describe('what cannot be followed', () => {
     expect([withoutStart, ...cutOff].flat().join('\n')).not.toContain('hun');
   });
 
-  test('never stops the reader', () => {
+  test('never stops the reader', async () => {
     const openings: Turn[][] = [
       postgresLogin,
       [['client', get]],
@@ -162,16 +162,16 @@ describe('what cannot be followed', () => {
       // biome-ignore lint/suspicious/noControlCharactersInRegex: a line must have none.
       expect(callsOf([...opening, ...rest]).join('')).not.toMatch(/[\0-\x1f]/);
     });
-    fc.assert(property, { numRuns: 1000 });
+    await fc.assert(property, { numRuns: 1000 });
   });
 });
 
-test('an error that PostgreSQL has sent before a statement came is not its answer', () => {
+test('an error that PostgreSQL has sent before a statement came is not its answer', async () => {
   const turns: Turn[] = [
     ['server', postgresMessage('E', 'SFATAL\0C57P01\0Mterminating\0\0')],
     ['client', serialize.query('select 1')],
   ];
-  expect(callsAtAnyCut([...postgresLogin, ...turns])).toEqual([
+  expect(await callsAtAnyCut([...postgresLogin, ...turns])).toEqual([
     loggedIn,
     '→ !FATAL 57P01: terminating',
     'select 1 → nothing',
@@ -187,12 +187,12 @@ test('of TLS only the size is shown', () => {
   expect(callsOf(turns)).toEqual(['(7 bytes, encrypted with TLS)']);
 });
 
-test('of HTTP/2 only the bodies are shown', () => {
+test('of HTTP/2 only the bodies are shown', async () => {
   const frame = (type: number, text: string) =>
     Buffer.from([0, 0, text.length, type, 0, 0, 0, 0, 1, ...Buffer.from(text)]);
   const turns: Turn[] = [
     ['client', Buffer.concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), frame(1, 'hunter2'), frame(0, 'ask')])],
     ['server', frame(0, 'tell')],
   ];
-  expect(callsAtAnyCut(turns)).toEqual(['HTTP/2 data ask', '→ HTTP/2 data tell']);
+  expect(await callsAtAnyCut(turns)).toEqual(['HTTP/2 data ask', '→ HTTP/2 data tell']);
 });

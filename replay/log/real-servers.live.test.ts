@@ -48,7 +48,7 @@ test.skipIf(!isInstalled('initdb'))('PostgreSQL', async () => {
   await query("notify news, 'hello'");
   await query(`alter role app password '${password}'; commit`);
   await client.end();
-  expect(callsAtAnyCut(server.turns)).toEqual([
+  expect(await callsAtAnyCut(server.turns)).toEqual([
     'log in as app to postgres → ready',
     'create table t (n int unique deferrable initially deferred, s text); listen news → CREATE TABLE; LISTEN',
     'insert into t values ($1, $2) [1, "a b"] → INSERT 0 1',
@@ -83,7 +83,7 @@ test.skipIf(!isInstalled('redis-server')).each([2, 3] as const)('Redis with RESP
   await client.ping();
   client.disconnect();
   other.disconnect();
-  const calls = callsAtAnyCut(server.turns);
+  const calls = await callsAtAnyCut(server.turns);
   expect(calls.join('\n')).not.toContain(password);
   expect(calls.slice(calls.findIndex((call) => call.startsWith('SET')))).toEqual([
     'SET a "x y" → OK',
@@ -112,7 +112,7 @@ test.skipIf(!isInstalled('nats-server'))('NATS', async () => {
   await client.request('time', 'now?\r\nPING', { timeout: 60_000 });
   await client.request('nobody', '', { timeout: 60_000 }).catch(() => {});
   await client.close();
-  expect(callsAtAnyCut(server.turns).map((call) => call.replace(/_INBOX[\w.*]+/, 'INBOX'))).toEqual([
+  expect((await callsAtAnyCut(server.turns)).map((call) => call.replace(/_INBOX[\w.*]+/, 'INBOX'))).toEqual([
     'CONNECT',
     'SUB time 1',
     'SUB INBOX 2',

@@ -6,7 +6,7 @@ import type { Message } from '../../protocol/message.ts';
 import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
 
 /** A call of a recorder. */
-export type Call = (recorder: Recorder) => void;
+export type RecorderCall = (recorder: Recorder) => void;
 
 /** The beginning of the random runs. */
 export const baseMs = Date.UTC(2026, 0, 1);
@@ -62,7 +62,7 @@ const message: fc.Arbitrary<RecordedMessage> = fc.record(
 
 /** A call, and the record that it must produce, without host and common time. */
 interface ExpectedRecord {
-  readonly call: Call;
+  readonly call: RecorderCall;
   readonly record: Record<string, unknown>;
 }
 

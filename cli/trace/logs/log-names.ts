@@ -1,6 +1,7 @@
 /** The names in a log, and the search for pods, workloads and flows of traffic by theirs. */
 
 import { nameActor } from '../../../deploy/log/actor-names.ts';
+import type { ContainerInput } from '../../../protocol/messages/container.ts';
 import type { Pod, Service } from '../../../protocol/objects.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
 import { unescapeToken } from '../../../protocol/subjects.ts';
@@ -27,7 +28,7 @@ export class LogNames {
   readonly #actors: ActorNames;
   /** The pods by their UIDs, and their containers. */
   readonly #pods = new Map<string, Pod>();
-  readonly #containers = new Set<string>();
+  readonly #containers = new Map<string, ContainerInput>();
   readonly #services = new Map<string, Service>();
   readonly #podsByIp = new Map<string, Set<string>>();
   readonly #clients = new Set<string>();
@@ -44,7 +45,7 @@ export class LogNames {
     } else if (record.what === 'actor.spawned' || record.what === 'actor.saved') {
       const input = containerInputOf(record);
       if (input !== undefined) {
-        this.#containers.add(record.address);
+        this.#containers.set(record.address, input);
         this.#podsByIp.getOrInsertComputed(input.ip, () => new Set()).add(input.pod);
       } else if (nameOfClient(record.address) !== undefined) this.#clients.add(record.address);
     }
@@ -66,7 +67,10 @@ export class LogNames {
     this.#known.getOrInsertComputed(address, () => {
       const [, uid = '', container] = containerAddress.exec(address) ?? [];
       if (container === undefined) return nameOfClient(address) ?? nameActor(address).name;
-      const pod = unescapeToken(containerAddress.exec(this.#actors.withNames(address))?.[1] ?? uid);
+      const token = containerAddress.exec(this.#actors.withNames(address))?.[1] ?? uid;
+      // A trace that begins midway may lack the pod's worker, from which the token comes.
+      const known = this.#containers.get(address)?.pod ?? this.#pods.get(uid)?.metadata.name ?? uid;
+      const pod = token === uid ? known : unescapeToken(token);
       const { containers = [], initContainers = [] } = this.#pods.get(uid)?.spec ?? {};
       const isOnly =
         containers.length + initContainers.length === 1 && containers[0]?.name === unescapeToken(container);
@@ -110,7 +114,7 @@ export class LogNames {
       subjects.push({ kind: 'service', name: metadata.name, member });
     for (const [member, [name = '', other]] of this.#podsByIp)
       if (other === undefined) subjects.push({ kind: 'pod', name, member });
-    for (const member of this.#containers) {
+    for (const member of this.#containers.keys()) {
       const [, uid = '', container = ''] = containerAddress.exec(member) ?? [];
       const pod = this.#pods.get(uid);
       const shown = this.podNameOf(member);

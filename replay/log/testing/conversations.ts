@@ -114,10 +114,10 @@ function shortCall({ request, answer, expectsAnswer, isAnswerUnknown }: Call): s
 }
 
 /** Returns the calls of a conversation, after checking that they are the same wherever packets cut its bytes. */
-export function callsAtAnyCut(turns: readonly Turn[], options?: ValueOptions): string[] {
+export async function callsAtAnyCut(turns: readonly Turn[], options?: ValueOptions): Promise<string[]> {
   const whole = new ConnectionRecords().open().write(turns).calls(options);
   const isSame = (sizes: readonly number[]) =>
     new ConnectionRecords().open().write(turns, sizes).calls(options).join('\n') === whole.join('\n');
-  fc.assert(fc.property(packetSizes, isSame), { numRuns: 15 });
+  await fc.assert(fc.property(packetSizes, isSame), { numRuns: 15 });
   return whole;
 }

@@ -50,7 +50,9 @@ export function findIncidents(
     const earlier = found.find(
       (one) =>
         incident.fromMs <= one.incident.toMs + promptMs &&
-        (isToldBy(incident, [one.incident]) || beginAlike(facts, incident, one.incident)),
+        (isToldBy(incident, [one.incident]) ||
+          beginAlike(facts, incident, one.incident) ||
+          isTailOf(incident, one.incident)),
     );
     if (earlier === undefined) found.push({ requests, incident });
     else {
@@ -71,6 +73,12 @@ function beginAlike(facts: RunFacts, one: RequestIncident, other: RequestInciden
   const isOfOneProgram = facts.processes.hasPrograms && deepEqual(one.targets, other.targets);
   const isAlike = isAtOnce || isOfOneProgram || gistOf(first) === gistOf(second);
   return one.trigger.length + other.trigger.length === 0 && isAlike;
+}
+
+/** What a fault has held up can fail a little after its end, in the same way. */
+function isTailOf({ trigger, mechanism, fromMs, toMs }: RequestIncident, earlier: RequestIncident): boolean {
+  const isAlike = mechanism.length > 0 && deepEqual(mechanism.map(gistOf), earlier.mechanism.map(gistOf));
+  return trigger.length === 0 && isAlike && fromMs >= earlier.fromMs && toMs <= earlier.toMs + promptMs;
 }
 
 /** Returns whether other answers name all the triggers of one. */

@@ -8,7 +8,6 @@
 import { expect, test } from 'vitest';
 import { storyRandom } from '../../../story/play/story-random.ts';
 import { readStory } from '../explain-run.ts';
-import { RunFacts } from '../facts/run-facts.ts';
 import { FailedRequests } from '../failed-requests.ts';
 import { incidentSymptom } from '../symptoms/request-symptoms.ts';
 import { otherSymptoms } from '../symptoms/trace-symptoms.ts';
@@ -31,8 +30,7 @@ test.each([1, 2, 3, 4, 5, 6])('the story of seed %i has the same answers in both
   const answersBy = (reruns: StoryReruns) =>
     symptoms.map(symptomTester(budgetFor(reruns, symptoms, { isUnlimited: true }), symptoms));
 
-  // Without the times of the faults, no snapshot is taken.
-  const fromStart = answersBy(new StoryReruns(story, new RunFacts(facts.header, facts.beginMs)));
+  const fromStart = answersBy(new StoryReruns(story, facts, []));
   expect(fromStart.flatMap(({ reruns = [] }) => reruns)).not.toEqual([]);
   expect(answersBy(new StoryReruns(story, facts))).toEqual(fromStart);
 });

@@ -4,7 +4,6 @@ import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { Engine } from '../../../engine/engine.ts';
 import { smallStory, workload } from '../../../story/testing/small-stories.ts';
 import { readStory } from '../explain-run.ts';
-import { RunFacts } from '../facts/run-facts.ts';
 import type { PlayedRerun } from './reruns.ts';
 import { StoryReruns } from './story-reruns.ts';
 
@@ -44,7 +43,7 @@ test('a restart goes with the crash that it has ended', () => {
 
 test('a rerun from a snapshot is the run from the start, and costs only its rest', () => {
   // Without the times of the faults, no snapshot is taken.
-  const whole = without(2, new StoryReruns(story, new RunFacts(undefined, reruns.recorded.facts.beginMs)));
+  const whole = without(2, new StoryReruns(story, reruns.recorded.facts, []));
   const resumed = without(2);
   expect(resumed.outcome!.fingerprint).toBe(whole.outcome!.fingerprint);
   expect(resumed.cost).toBeLessThan(whole.cost / 2);

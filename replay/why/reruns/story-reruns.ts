@@ -45,10 +45,9 @@ export class StoryReruns implements Reruns {
   readonly #snapshots: { readonly checkpoint: Checkpoint; readonly beginReading: () => void }[] = [];
 
   /** Plays the story as it was recorded, for its verdict and for snapshots. `facts` are those of its trace. */
-  constructor(script: PreparedStory, facts: RunFacts) {
+  constructor(script: PreparedStory, facts: RunFacts, snapshotTimes = snapshotTimesOf(script, facts)) {
     this.script = script;
     let isRecorded = true;
-    const snapshotTimes = snapshotTimesOf(script, facts);
     const firstReader = new RerunReader(facts.beginMs, { snapshotCount: snapshotTimes.length, isKnown: true });
     this.#first = startRun(script, firstReader, true, () => {
       if (isRecorded) this.#steps.handleInput();

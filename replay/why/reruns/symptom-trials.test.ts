@@ -51,10 +51,10 @@ function play(scene: Scene) {
   return { text: describeTrials(symptom, runTrials(symptom, budget)).join('\n'), runs: 1 + plans.size };
 }
 
-test('reruns cost five runs, of which one is kept for a second seed, and the rest is named as untested', () => {
+test('the reruns of a long run are two, of which one is kept for a second seed, and the rest is named as untested', () => {
   const { text, runs } = play({});
-  expect(runs).toBe(5);
-  expect(text).toMatch(/^Proven with two seeds: without "d" .*\nIt still fails .*"b".*"c".*\nNot tested: "a" /);
+  expect(runs).toBe(3);
+  expect(text).toMatch(/^Proven with two seeds: without "d" .*\nNot tested: "a" .*"b".*"c"/);
 });
 
 test('without a limit, all are tested', () => {

@@ -54,9 +54,11 @@ test.each<[string, Partial<PlayedRerun>, string]>([
   expect(resultsOf(symptomsOf(outcomeOf([], stop), 3), rerun)).toEqual([result]);
 });
 
-test('the symptoms of a story are its first three failures, and each needs a rerun to the end', () => {
+test('each failed claim of a story has a symptom, the earliest first, and each needs a rerun to the end', () => {
   const outcome = outcomeOf([4000, 1000, 3000, 2000].map((atMs) => verdict(`at ${atMs}`, false, atMs)));
-  expect(symptomsOf(outcome)).toMatchObject([1000, 2000, 3000].map((onsetMs) => ({ onsetMs, needsVerdict: true })));
+  expect(symptomsOf(outcome)).toMatchObject(
+    [1000, 2000, 3000, 4000].map((onsetMs) => ({ onsetMs, needsVerdict: true })),
+  );
   expect([outcome, outcomeOf([], stop), outcomeOf([verdict('a', true)])].map(hasSymptoms)).toEqual([true, true, false]);
 });
 

@@ -108,3 +108,13 @@ test.each(['x', 'Zq7x9', 'p@ss/word'])(
         expect(hidden).toEqual(recordOf('(masked)'));
   },
 );
+
+test('a saved state whose objects refer to each other is masked', () => {
+  const mask = new SecretMask();
+  mask.addObject({ kind: 'Secret', metadata: { name: 'key' }, stringData: { key: 'correct-horse' } });
+  const socket = { text: 'AUTH correct-horse', timer: {} };
+  socket.timer = { socket };
+  const record = { what: 'actor.saved', atMs: 0, clockMs: 0, host: '', address: 'a', state: { socket } } as const;
+  mask.handleRecord(record);
+  expect(mask.hide(record).state).toEqual({ socket: { text: 'AUTH (masked)', timer: { socket: '(circular)' } } });
+});

@@ -1,7 +1,6 @@
 /** Collects the packets of users' connections from the records of a run, and notes how each begins and ends. */
 
-import { isFromClient } from '../../actors/node/container/app/sockets/stream-packets.ts';
-import { lookupOf } from '../../actors/node/network/packet.ts';
+import { isFromClient, lookupOf } from '../../actors/node/network/packet.ts';
 import { messageId } from '../../protocol/message.ts';
 import type { ConnectionRelease, ConnectionsEnded, Packet, PacketAck } from '../../protocol/messages/network.ts';
 import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';

@@ -21,6 +21,11 @@ export function isToServer({ payload }: Packet): boolean {
   return payload.kind === 'request' || payload.kind === 'open' || payload.kind === 'datagram';
 }
 
+/** Returns whether a client has sent a packet: on its open connection, or to open one. */
+export function isFromClient(packet: Packet): boolean {
+  return packet.connection !== undefined || isToServer(packet);
+}
+
 /** Returns the look-up of a packet to a DNS server; undefined for all others. */
 export function lookupOf({ payload }: Packet): Lookup | undefined {
   return payload.kind === 'open' ? payload.lookup : undefined;

@@ -53,9 +53,10 @@ export function hideCredentials(text: string): string {
   return credentials.reduce((shown, pattern) => shown.replace(pattern, `$1${masked}`), text);
 }
 
-/** A burst also ends when the peer sends something. */
+/** A burst also ends when the peer sends something. Each datagram is one. */
 function burstsOf({ packets, ends }: ByteStream, start: number, other: ByteStream): readonly ByteRange[] {
   const bursts: { start: number; end: number }[] = [];
+  const isUdp = [packets[0], other.packets[0]].some((first) => first?.payload.kind === 'datagram');
   let beginMs = 0;
   let otherCount = 0;
   for (const [index, { sent }] of packets.entries()) {
@@ -64,7 +65,7 @@ function burstsOf({ packets, ends }: ByteStream, start: number, other: ByteStrea
     while ((other.packets[otherCount]?.sent.order ?? sent.order) < sent.order) otherCount++;
     if (end <= start) continue;
     const last = bursts.at(-1);
-    if (last !== undefined && otherCount === earlierCount && sent.atMs - beginMs <= burstMs) last.end = end;
+    if (last !== undefined && !isUdp && otherCount === earlierCount && sent.atMs - beginMs <= burstMs) last.end = end;
     else {
       bursts.push({ start: last?.end ?? start, end });
       beginMs = sent.atMs;

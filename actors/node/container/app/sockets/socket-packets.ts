@@ -13,7 +13,7 @@ import type { SendFailed } from '../../../../../protocol/messages/system.ts';
 import type { RequestPayload } from '../../../../programs/built-in-program.ts';
 import { answerBytes } from '../../../../programs/workload/raw-replies.ts';
 import { portKey } from '../../../network/host-ports.ts';
-import { isLoopback, replyTo, resetOf } from '../../../network/packet.ts';
+import { isFromClient, isLoopback, replyTo, resetOf } from '../../../network/packet.ts';
 import type { Kernel } from '../kernel.ts';
 import { sendPacket, trackServer } from '../outgoing-calls.ts';
 import { answer, isForThisProcess } from '../serve-requests.ts';
@@ -27,7 +27,7 @@ import { establish, failSocket } from './socket-calls.ts';
 import { deliver, notifyData, notifyEnd, serverId } from './socket-events.ts';
 import type { Listener, OpenSocket, SocketEvent } from './socket-state.ts';
 import { hostOf } from './stream-host.ts';
-import { checkStream, isFromClient, resetStream, socketOf } from './stream-packets.ts';
+import { checkStream, resetStream, socketOf } from './stream-packets.ts';
 
 /** The most clients of UDP that a process can still answer. */
 const udpClientsMax = 1024;

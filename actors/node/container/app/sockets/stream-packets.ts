@@ -5,16 +5,12 @@ import type { TcpStream } from '../../../../../kernel/sockets/stream-state.ts';
 import { nextCheckOf, setStreamTimer } from '../../../../../kernel/sockets/stream-timer.ts';
 import type { Message } from '../../../../../protocol/message.ts';
 import type { Packet, PacketAck, PacketForward, TcpConnection } from '../../../../../protocol/messages/network.ts';
-import { answerTo, isToServer, resetOf } from '../../../network/packet.ts';
+import { answerTo, isFromClient, resetOf } from '../../../network/packet.ts';
 import { type AppContainerSelf, type AppContainerState, timerToleranceMs } from '../state.ts';
 import { failSocket } from './socket-calls.ts';
 import { serverId } from './socket-events.ts';
 import type { OpenSocket } from './socket-state.ts';
 import { hostOf } from './stream-host.ts';
-
-export function isFromClient(packet: Packet): boolean {
-  return packet.connection !== undefined || isToServer(packet);
-}
 
 /** Returns the socket that a packet is for. */
 export function socketOf({ sockets }: AppContainerState, packet: Packet): OpenSocket | undefined {

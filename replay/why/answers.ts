@@ -85,7 +85,7 @@ export function answerOf(headline: string, all: readonly Explanation[], atMs = I
 /** Makes the answer about an object at a time. */
 export function answer(facts: RunFacts, atMs: number, headline: string, ...parts: readonly Explanation[]): WhyAnswer {
   const followed = parts.map((part) => follow(facts, part));
-  return answerOf(headline, followed, atMs);
+  return { ...answerOf(headline, followed, atMs), fromMs: atMs };
 }
 
 /** Makes one answer of those that differ only in the claims that they repeat. */

@@ -96,7 +96,10 @@ test('a status code is followed through the calls of a program, to a Service tha
   expect(group.sentences[1]).toMatch(/^web answered 502: its call to db /);
   expect(group.sentences).toContain('service/db was deleted at 0:20.0.');
   expect([group.cause?.what, ...prove(group)]).toEqual(['delete services/db', 'delete services/db']);
-  expect(failed.request(group.requests[0] as number)?.way.some(({ depth }) => depth === 1)).toBe(true);
+  // The call of web fails before web answers.
+  const { way = [] } = failed.request(group.requests[0] as number) ?? {};
+  const answeredAt = way.findIndex(({ what }) => what === 'HTTP 502');
+  expect(way[answeredAt - 1]).toMatchObject({ depth: 1, to: '' });
 });
 
 test('each try of a request is in its way, and many of them are left out of its diagram', () => {

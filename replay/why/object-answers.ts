@@ -259,5 +259,5 @@ function answerService(facts: RunFacts, list: VersionList, atMs: number, isPastW
   const lack = pod
     ? `had no ready endpoint ${describePeriod(facts, fromMs, toMs)}`
     : `has no ready endpoint ${at(atMs)}`;
-  return [answer(facts, atMs, `${title} ${lack}.`, why, ...recovery), ...own];
+  return [{ ...answer(facts, atMs, `${title} ${lack}.`, why, ...recovery), ...(pod && { fromMs }) }, ...own];
 }

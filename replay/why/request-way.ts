@@ -36,12 +36,14 @@ export function wayOf(facts: RunFacts, { client, hops, inner, endedMs, note }: T
   });
   const from = laneOf(facts, client);
   const end = { atMs: endedMs, depth, from, to: '', what: describeEnd(note), isLost: false, id: '' };
+  // A server answers at the very moment at which its own call fails, so that failure comes first.
+  const rankOf = (step: WayStep) => (step.depth > depth && step.atMs === inner?.endedMs ? 0 : 1);
   return [
     // A pod's pause container and its app container have one name.
     ...steps.filter(({ from, to, isLost }) => from !== to || isLost),
     ...(inner === undefined ? [] : wayOf(facts, inner, depth + 1)),
     end,
-  ].sort((a, b) => a.atMs - b.atMs);
+  ].sort((a, b) => a.atMs - b.atMs || rankOf(a) - rankOf(b));
 }
 
 /** The recorded messages of failed requests and of what has led to them, and notes on what is not a message. */

@@ -115,7 +115,8 @@ function isOfProgram({ processes }: RunFacts, entry: LogEntry): boolean {
 function entryOfTry(all: readonly LogEntry[], { client, note, hops, endedMs }: Try): LogEntry | undefined {
   const fromMs = endedMs - (note.tookMs ?? 0) - 1;
   const own = all.filter(
-    (one) => one.kind !== 'line' && one.client === client && one.atMs >= fromMs && one.atMs <= endedMs + 1,
+    (one): one is Call | ConnectionChange =>
+      one.kind !== 'line' && one.client === client && one.atMs >= fromMs && one.atMs <= endedMs + 1,
   );
   const isSent = (one: LogEntry) => one.kind === 'call' && hops.some(({ witness }) => witness.id === one.id);
   return own.findLast(isSent) ?? own.find((one) => isWrong(one) && (note.flow ?? one.flow) === one.flow);

@@ -38,7 +38,11 @@ interface TrialScope {
 }
 
 export function runTrials(symptom: Symptom, budget: RerunBudget, { among, isBrief }: TrialScope = {}): SymptomTrials {
-  const candidates = candidatesFor(symptom, among ?? budget.reruns.candidates);
+  const possible = candidatesFor(symptom, among ?? budget.reruns.candidates);
+  // Beside a fault that the trace leads to, the flows that have always run are not worth a rerun each.
+  const isOfFault = !budget.isUnlimited && symptom.answer.trigger.some(({ event }) => event?.kind === 'fault');
+  const isSteady = (one: CauseCandidate) => one.flow && budget.reruns.recorded.facts.events.isSteady(one.events[0]);
+  const candidates = isOfFault ? possible.filter((one) => !isSteady(one) || isNamedBy(symptom, one)) : possible;
   const all = new Map<PlayedRerun, FixTrial>();
   const tryWithout = (without: readonly CauseCandidate[]) => {
     // Once there is a fix, a run is kept for its second seed.

@@ -44,7 +44,7 @@ export function answerNode(facts: RunFacts, list: VersionList, atMs: number, isP
     ?.silences.findLast((one) => one.atMs <= atMs && one.value !== undefined);
   if (silence === undefined) return [];
   const why = chain(explainSilentNode(facts, name, silence.atMs));
-  return [answer(facts, atMs, `${title} was NotReady ${at(silence.atMs)}.`, why)];
+  return [{ ...answer(facts, atMs, `${title} was NotReady ${at(silence.atMs)}.`, why), fromMs: silence.atMs }];
 }
 
 /** Returns the answer for a node that is lost, or whose kubelet reports that it is not ready. */

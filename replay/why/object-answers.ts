@@ -162,7 +162,8 @@ function answerRecoveredPod(facts: RunFacts, course: PodCourse, atMs: number): W
   }
   const downMs = lastUnreadyMs(course, atMs);
   if (downMs === undefined || !isReady(pod)) return [];
-  return [answer(facts, atMs, `${titleOf(pod)} was not ready ${at(downMs)}.`, explainUnserving(facts, course, downMs))];
+  const why = explainUnserving(facts, course, downMs);
+  return [{ ...answer(facts, atMs, `${titleOf(pod)} was not ready ${at(downMs)}.`, why), fromMs: downMs }];
 }
 
 function readinessOf(object: KubernetesObject): { holds: boolean; seen: string } | undefined {

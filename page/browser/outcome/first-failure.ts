@@ -19,7 +19,7 @@ export interface FirstFailure {
 export function failureOf(outcome: RunOutcome, track: Pick<RunTrack, 'parts' | 'partMs' | 'lines'>): FirstFailure {
   const { parts, partMs } = track;
   const judgedMs = judgementsOf(outcome)[0]?.atMs ?? outcome.virtualMs;
-  const answeredMs = earliestAnswer(outcome)?.fromMs ?? Number.POSITIVE_INFINITY;
+  const answeredMs = endOfTenth(earliestAnswer(outcome)?.fromMs ?? Number.POSITIVE_INFINITY);
   const lost = outcome.verdicts.find(({ holds, lost }) => !holds && lost !== undefined)?.lost;
   const fromMs = Number.isFinite(answeredMs) ? answeredMs : lost?.fromMs;
   const isOfRequests = lost !== undefined && fromMs !== undefined && fromMs >= lost.fromMs;
@@ -28,6 +28,11 @@ export function failureOf(outcome: RunOutcome, track: Pick<RunTrack, 'parts' | '
   const atMs = Math.min(judgedMs, Number.isFinite(answeredMs) ? answeredMs : seenMs);
   // A second of requests is told when it is over.
   return { atMs, shownMs: first < 0 ? atMs : Math.min(judgedMs, (first + 1) * partMs) };
+}
+
+/** Times are shown in tenths of a second. By the end of one, the page has learned what happened in it. */
+function endOfTenth(atMs: number): number {
+  return Math.floor(atMs / 100) * 100 + 99.999;
 }
 
 /** Returns the answer whose symptom began first. Answers are in the order of their size. */

@@ -11,7 +11,9 @@ import type { PageRecording } from '../page/snapshot/recording-requests.ts';
 import { sentencesOf } from '../protocol/reasons/answer-lines.ts';
 import { shellQuote } from '../protocol/text/shell-quote.ts';
 import { explainRecorded, explainStory, repeatedMessagesMax } from '../replay/why/explain-run.ts';
+import { hasClients } from '../replay/why/reruns/story-reruns.ts';
 import { hasSymptoms } from '../replay/why/symptoms/story-symptoms.ts';
+import { consentOptionsOf } from '../runtimes/linux/modules.ts';
 import { findSuite, loadStory } from '../story/load-story.ts';
 import type { RunOutcome } from '../story/outcome.ts';
 import { parseStory } from '../story/parse-story.ts';
@@ -253,14 +255,17 @@ function explainFailure(
 ): Pick<RunOutcome, 'why' | 'causes' | 'whyHint'> {
   if (!hasSymptoms(outcome)) return {};
   const trace = recording?.path;
-  const asking = `${trace === undefined ? `Record the run with --record ${exampleFile}, and ` : ''}troupe trace why ${shellQuote(trace ?? exampleFile)}`;
+  const consent = consentOptionsOf(script.story.cluster?.addons ?? [])
+    .map((option) => ` ${option}`)
+    .join('');
+  const asking = `${trace === undefined ? `Record the run with --record ${exampleFile}, and ` : ''}troupe trace why ${shellQuote(trace ?? exampleFile)}${consent}`;
   if (outcome.live || outcome.messages > repeatedMessagesMax) {
     const lost = outcome.verdicts.find(({ asks }) => asks?.some(({ about }) => about === 'failures'))?.lost;
     return lost === undefined ? {} : { why: [`Most failed requests ${lost.cause}.`, `${asking} tells why.`] };
   }
   const hasMessages =
     trace !== undefined && recording?.level !== 'inputs' && statSync(trace, { throwIfNoEntry: false })?.isFile();
-  const causes = hasMessages ? explainRecorded(trace, outcome) : explainStory(script, outcome);
+  const causes = hasMessages && !hasClients(script) ? explainRecorded(trace, outcome) : explainStory(script, outcome);
   const [first] = causes;
   const isOpen = !first?.trigger.length && Boolean(script.story.story?.length);
   return {

@@ -6,7 +6,7 @@ import { newClaimsOf } from '../../protocol/reasons/answer-lines.ts';
 import { explainRerunError } from '../../replay/rerun/other-troupe.ts';
 import type { RecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { joinAlike } from '../../replay/why/answers.ts';
-import type { FailedRequests } from '../../replay/why/failed-requests.ts';
+import { FailedRequests } from '../../replay/why/failed-requests.ts';
 import { InputReruns } from '../../replay/why/reruns/input-reruns.ts';
 import type { RerunBudget } from '../../replay/why/reruns/rerun-budget.ts';
 import type { RerunPlan, Reruns } from '../../replay/why/reruns/reruns.ts';
@@ -53,8 +53,9 @@ export function answerSymptoms(inquiry: WhyInquiry, options: WhyOptions): Tested
   const printer = options.json ? undefined : new AnswerPrinter();
   try {
     const reruns = run !== undefined && (symptoms.length > 0 || isOfWholeRun) ? rerunsOf(run, failed) : undefined;
-    const { outcome, failedSteps = [] } = reruns?.recorded ?? {};
-    const ofClaims = isOfWholeRun && outcome ? symptomsOfStory(failed, outcome, failedSteps[0]) : [];
+    const { outcome, facts = failed.facts, failedSteps = [] } = reruns?.recorded ?? {};
+    const played = facts === failed.facts ? failed : new FailedRequests(facts);
+    const ofClaims = isOfWholeRun && outcome ? symptomsOfStory(played, outcome, failedSteps[0]) : [];
     const others = symptoms.filter((symptom) => !isAmong(symptom, ofClaims));
     const shownCount = options.all || options.json ? others.length : ofClaims.length > 0 ? 0 : answersMax;
     const shown = others.slice(0, shownCount);

@@ -33,14 +33,15 @@ export function cheapRunOf(given: TraceReader, { facts }: FailedRequests): Recor
   }
   const run = singleRunOf(given);
   if (run !== undefined && playsSameRun(run)) return run;
-  printNote(`No rerun tests the causes: ${whyNotRepeated(run)}.`);
+  printNote(`No rerun checks the claims or tests the causes: ${whyNotRepeated(run)}.`);
   return undefined;
 }
 
 function whyNotRepeated(run: RecordedRun | undefined): string {
   if (run === undefined)
     return 'a run of several hosts cannot be repeated. --prove tests them on a story that is made from it';
-  if (problemOfAddons(run.header) !== undefined) return 'the run needs its add-ons. Pass them with --addon';
+  const [mistake] = problemOfAddons(run.header)?.mistakes ?? [];
+  if (mistake !== undefined) return `${mistake.file}: ${mistake.what}; ${mistake.fix}`;
   return `the trace was ${describeVersions(run.header)}, which plays another run. --prove tests them on that one`;
 }
 

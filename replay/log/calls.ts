@@ -103,6 +103,7 @@ function callOf(
       text: answer.text,
       isError: answer.isError,
       ...(answer.status !== undefined && { status: answer.status }),
+      ...(answer.isInTransaction && { isInTransaction: true }),
     },
     expectsAnswer,
     ...(expectsAnswer && answer === undefined && mayLackAnswer && unknownAnswer),

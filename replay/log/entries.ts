@@ -52,6 +52,8 @@ export interface CallAnswer {
   /** An HTTP status from 400, or the error of another protocol. */
   readonly isError: boolean;
   readonly status?: number;
+  /** Set if PostgreSQL has said after it that the connection is in a transaction. */
+  readonly isInTransaction?: true;
 }
 
 /** The beginning or the end of a connection, or a failure to open one. */
@@ -63,7 +65,7 @@ export interface ConnectionChange extends Entry, ConnectionEnds {
   readonly by?: 'client' | 'server';
   /** For its end: the ms since the side that has ended it last sent or received anything. */
   readonly idleMs?: number;
-  /** For an attempt to open it: the ms that the client has waited. `atMs` of an unanswered one is its beginning. */
+  /** The ms that the client has waited for it to open, or at its end for an answer. `atMs` of an unanswered one is its beginning. */
   readonly waitedMs?: number;
   /** Why it broke, in the words of its client, such as `unexpected EOF`. */
   readonly reason?: string;

@@ -58,7 +58,8 @@ function describeChange(entry: ConnectionChange, client: string, server: string)
     case 'unanswered':
       return `${client} could not connect to ${server}: no answer in ${formatSpan(waitedMs)}`;
     default: {
-      const end = (idleMs >= noticeableMs ? ` after ${formatSpan(idleMs)} idle` : '') + (reason ? `: ${reason}` : '');
+      const idle = idleMs >= noticeableMs ? ` after ${formatSpan(idleMs)} idle` : '';
+      const end = (waited ? `${waited} without an answer` : idle) + (reason ? `: ${reason}` : '');
       if (by === 'client') return `${client} ${change} its connection to ${server}${end}`;
       if (by === 'server') return `${server} ${change} the connection of ${client}${end}`;
       return `the connection of ${client} to ${server} was ${change}${end}`;

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Call, ConnectionChange, LoggedLine } from './entries.ts';
-import { isWrong, kindOf, lastGoodCall, unfoldCall } from './excerpts.ts';
+import { isWrong, kindOf, lastGoodCall, openBeside, unfoldCall } from './excerpts.ts';
 
 const ends = (client: string, server: string) => ({ flow: client + server, client, server, ip: server, port: 80 });
 
@@ -74,4 +74,14 @@ test('numbers and IDs make no other kind of entry, but a status does', () => {
   );
   expect(kind(line('web-a', 1, 'order 7 failed'))).not.toBe(kind(line('web-a', 1, 'order 7 paid')));
   expect(kind(call('web', 'api', 1, 1, 401))).not.toBe(kind(call('web', 'api', 1, 1, 503)));
+});
+
+test('beside a call that waits stand the earlier ones that wait too, and a transaction that stands still', () => {
+  const inTransaction = (one: Call): Call => ({ ...one, answer: { ...one.answer!, isInTransaction: true } });
+  const leaked = inTransaction(call('a', 'db', 0, 1));
+  const committed = [inTransaction(call('b', 'db', 2, 1)), call('b', 'db', 4, 1)];
+  const altering = { ...call('c', 'db', 100), request: 'ALTER TABLE' };
+  const waiting = call('d', 'db', 200);
+  const all = [leaked, ...committed, altering, { ...call('c', 'cache', 150), request: 'GET a' }, waiting];
+  expect(openBeside(all, waiting, 2000)).toEqual([leaked, altering]);
 });

@@ -67,6 +67,31 @@ function mostTelling(entries: readonly LogEntry[]): readonly LogEntry[] {
   return entries.filter((one) => last.has(one) || kept.has(one));
 }
 
+/** What has been open for so many ms may be what others wait for. */
+const longOpenMs = 1000;
+
+/**
+ * Returns what else was open at the server of a call until `untilMs`, in calls to it and by it: other earlier
+ * calls without an answer, and the last calls of transactions that had stood still.
+ */
+export function openBeside(all: readonly LogEntry[], call: Call, untilMs: number): Call[] {
+  const isNear = (one: LogEntry): one is Call =>
+    one.kind === 'call' && one.atMs <= untilMs && (one.server === call.server || one.client === call.server);
+  const near = all.filter(isNear);
+  const ended = new Set(
+    all.flatMap((one) =>
+      one.kind === 'connection' && one.change !== 'opened' && one.atMs < untilMs - 1 ? one.flow : [],
+    ),
+  );
+  const isWaiting = (one: Call) => one.expectsAnswer && (one.answer?.sentMs ?? Infinity) > untilMs;
+  const waiting = near.filter((one) => one.atMs < call.atMs && one.request !== call.request && isWaiting(one));
+  const lastOfEach = new Map(near.flatMap((one) => (one.request === '' ? [] : [[one.flow, one] as const])));
+  const stalled = [...lastOfEach.values()].filter(
+    ({ answer }) => answer?.isInTransaction && untilMs - answer.sentMs >= longOpenMs,
+  );
+  return [...waiting, ...stalled].filter(({ flow }) => !ended.has(flow)).sort((a, b) => a.atMs - b.atMs);
+}
+
 /** Returns the last call before a wrong one that its client has made to the same address, and that went well. */
 export function lastGoodCall(all: readonly LogEntry[], wrong: Call | ConnectionChange): Call | undefined {
   const isToSame = (one: LogEntry): one is Call =>

@@ -5,7 +5,7 @@ import { type OutputNote, outputNote } from '../../protocol/trace/output-notes.t
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { callsOf } from './calls.ts';
 import { ConnectionLog, isContainer } from './connection-log.ts';
-import type { LogEntry, LoggedLine } from './entries.ts';
+import type { Call, ConnectionChange, LogEntry, LoggedLine } from './entries.ts';
 import { type ValueOptions, ValueWords } from './value-words.ts';
 
 interface OrderedEntry {
@@ -68,7 +68,9 @@ export class RunLog {
 
   /** Returns the entries in order of time, and those of one moment in the order in which they happened. */
   entries(): readonly LogEntry[] {
-    this.#entries ??= [...this.#lineEntries(), ...this.#changeEntries(), ...this.#callEntries()]
+    if (this.#entries !== undefined) return this.#entries;
+    const calls = this.#callEntries();
+    this.#entries = [...this.#lineEntries(), ...this.#changeEntries(calls), ...calls]
       .sort((a, b) => a.entry.atMs - b.entry.atMs || Number(isEnd(a)) - Number(isEnd(b)) || a.order - b.order)
       .map(({ entry }) => entry);
     return this.#entries;
@@ -81,11 +83,13 @@ export class RunLog {
     }));
   }
 
-  #changeEntries(): readonly OrderedEntry[] {
-    return this.#connections.changes(this.#endMs).map(({ connection, moment, ...change }) => ({
-      entry: { kind: 'connection', atMs: moment.atMs, ...connection.ends, ...change },
-      order: moment.order,
-    }));
+  #changeEntries(calls: readonly OrderedEntry[]): readonly OrderedEntry[] {
+    const owed = calls.flatMap(({ entry }) => (entry.kind === 'call' && entry.expectsAnswer ? entry : []));
+    const owedByFlow = Map.groupBy(owed, ({ flow }) => flow);
+    return this.#connections.changes(this.#endMs).map(({ connection, moment, ...change }) => {
+      const entry: ConnectionChange = { kind: 'connection', atMs: moment.atMs, ...connection.ends, ...change };
+      return { entry: withOpenCall(entry, owedByFlow.get(entry.flow) ?? []), order: moment.order };
+    });
   }
 
   #callEntries(): readonly OrderedEntry[] {
@@ -106,4 +110,14 @@ function idOf(cause: TraceRecord | undefined, container: string): string | undef
 /** A program's output is recorded at the end of its step, though its last words come before its sockets close. */
 function isEnd({ entry }: OrderedEntry): boolean {
   return entry.kind === 'connection' && entry.idleMs !== undefined;
+}
+
+/** A connection is not idle while the side that ends it knows of a call without an answer. */
+function withOpenCall(end: ConnectionChange, calls: readonly Call[]): ConnectionChange {
+  const isOpen = ({ atMs, arrivedMs = Infinity, answer }: Call) =>
+    end.by === 'server'
+      ? arrivedMs <= end.atMs && (answer?.sentMs ?? Infinity) > end.atMs
+      : atMs <= end.atMs && (answer?.arrivedMs ?? Infinity) > end.atMs;
+  const open = end.idleMs === undefined ? undefined : calls.find(isOpen);
+  return open ? { ...end, idleMs: 0, waitedMs: end.atMs - open.atMs } : end;
 }

@@ -88,12 +88,15 @@ export function answer(facts: RunFacts, atMs: number, headline: string, ...parts
   return { ...answerOf(headline, followed, atMs), fromMs: atMs };
 }
 
-/** Makes one answer of those that differ only in the claims that they repeat. */
+/** Makes one answer of those that differ only in the claims that they repeat, and quotes an exception only once. */
 export function joinAlike<Answer extends WhyAnswer>(answers: readonly Answer[]): Answer[] {
   const keyOf = (answer: Answer) => (answer.isOnlyClaim ? sentencesOf(answer).slice(1).join('\n') : answer);
-  return [...Map.groupBy(answers, keyOf).values()].map(([first, ...others]) =>
+  const joined = [...Map.groupBy(answers, keyOf).values()].map(([first, ...others]) =>
     others.length === 0 ? first! : { ...first!, claims: [first!, ...others].flatMap(({ claims = [] }) => claims) },
   );
+  const isQuoted = ({ exception: [line] = [] }: Answer, i: number) =>
+    line !== undefined && joined.slice(0, i).some(({ exception }) => exception?.[0]?.text === line.text);
+  return joined.map((answer, i) => (isQuoted(answer, i) ? { ...answer, exception: [] } : answer));
 }
 
 /** The moments of a period at which a wait is looked at. */

@@ -15,7 +15,7 @@ import { RunFacts } from './facts/run-facts.ts';
 import { FailedRequests } from './failed-requests.ts';
 import type { RequestIncident } from './incidents.ts';
 import type { RerunLimits } from './reruns/rerun-budget.ts';
-import { StoryReruns } from './reruns/story-reruns.ts';
+import { hasClients, StoryReruns } from './reruns/story-reruns.ts';
 import { budgetFor, symptomTester, type TestedAnswer } from './reruns/tested-answers.ts';
 import { symptomsOfStory } from './symptoms/story-symptoms.ts';
 import { untestedAnswerOf } from './symptoms/symptom.ts';
@@ -58,7 +58,7 @@ export function readStory(
 
 /** Runs a story, and says why each of its claims has failed. Only a given `outcome` has the invariants among them. */
 export function explainStory(story: PreparedStory, outcome?: RunOutcome): WhyAnswer[] {
-  const run = readStory(story);
+  const run = readStory(story, hasClients(story));
   return run === undefined ? [] : explainOutcome(run.facts, outcome ?? run.outcome);
 }
 
@@ -92,7 +92,7 @@ export function explainOutcome(facts: RunFacts, outcome: RunOutcome): WhyAnswer[
 export function explainByReruns(story: PreparedStory, facts: RunFacts, limits?: RerunLimits): WhyAnswer[] {
   const reruns = new StoryReruns({ ...story, skipsFingerprint: true }, facts);
   const { outcome, failedSteps } = reruns.recorded;
-  const symptoms = symptomsOfStory(new FailedRequests(facts), outcome, failedSteps[0]);
+  const symptoms = symptomsOfStory(new FailedRequests(reruns.recorded.facts), outcome, failedSteps[0]);
   return joinAlike(symptoms.map(symptomTester(budgetFor(reruns, symptoms, limits), symptoms))).map(chainOf);
 }
 

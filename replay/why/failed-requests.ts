@@ -122,7 +122,8 @@ export class FailedRequests {
     this.#explained ??= this.all.map((call, i) => {
       const last = this.facts.tries.failed[i]?.at(-1) as Try;
       const explanation = explainTry(this.facts, last, 'Requests');
-      return { ...call, last, number: i + 1, target: this.#targetOf(last), explanation };
+      const isOfProgram = this.facts.processes.programs.has(last.client);
+      return { ...call, last, number: i + 1, target: this.#targetOf(last), isOfProgram, explanation };
     });
     return this.#explained;
   }

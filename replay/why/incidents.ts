@@ -22,6 +22,8 @@ export interface RequestIncident extends WhyAnswer {
 export interface ExplainedRequest {
   readonly number: number;
   readonly target: string;
+  /** Whether a user's program has sent it. Its calls are no requests of the users that it serves. */
+  readonly isOfProgram: boolean;
   readonly sentMs: number;
   readonly endedMs: number;
   readonly explanation: Explanation;
@@ -38,7 +40,9 @@ export function findIncidents(
   failed: readonly ExplainedRequest[],
   firstEventMs: number,
 ): RequestIncident[] {
-  const byRoot = [...Map.groupBy(failed, ({ explanation }) => rootOf(explanation)).values()].flatMap((all) => {
+  const byRoot = [
+    ...Map.groupBy(failed, ({ explanation, isOfProgram }) => `${isOfProgram} ${rootOf(explanation)}`).values(),
+  ].flatMap((all) => {
     const early = all.filter(({ endedMs, explanation }) => endedMs < firstEventMs && !explanation.cause);
     const isOver = (early.at(-1)?.endedMs ?? Infinity) < firstEventMs - promptMs && early.length < all.length;
     return isOver ? [early, all.slice(early.length)] : [all];
@@ -49,6 +53,7 @@ export function findIncidents(
     // What has kept one incident going is not the trigger of another.
     const earlier = found.find(
       (one) =>
+        one.requests[0]?.isOfProgram === requests[0]?.isOfProgram &&
         incident.fromMs <= one.incident.toMs + promptMs &&
         (isToldBy(incident, [one.incident]) ||
           beginAlike(facts, incident, one.incident) ||

@@ -107,10 +107,15 @@ export function checkConsent(modules: readonly AddonModule[]): void {
   const refused = modules.filter((module) => module.isRecorded && !getEnvironmentData(consentKeyOf(module)));
   const origins = refused.flatMap(({ linux }) => linux ?? []);
   if (origins.length === 0) return;
-  const options = new Set(origins.map((origin) => `--addon ${optionOf(origin, existsSync(origin.source))}`));
   const file = origins.map(({ image }) => image).join(', ');
   const what = 'the trace starts real programs with commands of its own, and they do not run in a sandbox';
-  throw new InputError([{ file, what, fix: `if you trust the trace, add ${[...options].join(' ')}` }]);
+  throw new InputError([{ file, what, fix: `if you trust the trace, add ${consentOptionsOf(refused).join(' ')}` }]);
+}
+
+/** Returns the options with which a reader of a trace allows the images of some modules. */
+export function consentOptionsOf(modules: readonly AddonModule[]): string[] {
+  const origins = modules.flatMap(({ linux }) => linux ?? []);
+  return [...new Set(origins.map((origin) => `--addon ${optionOf(origin, existsSync(origin.source))}`))];
 }
 
 /** Returns a recorded module with the source that the user has allowed. @throws InputError */

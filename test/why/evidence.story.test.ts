@@ -1,5 +1,6 @@
 /** For an unchanged program, an answer quotes what it has called, logged and thrown, and guesses nothing. */
 
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { answerLines, sentencesOf } from '../../protocol/reasons/answer-lines.ts';
 import type { Cause } from '../../protocol/reasons/cause.ts';
@@ -8,6 +9,7 @@ import { canTrace } from '../linux/images/has-images.ts';
 import { storyAsker } from './asked-story.ts';
 import { tiers } from './tiers.ts';
 
+const rule = join(import.meta.dirname, 'programs/rule.js');
 const ask = storyAsker();
 const textsOf = (links: readonly Cause[] = []) => links.map(({ text }) => text);
 const noRestart = [{ pods: { matching: 'app=web', restarts: 0, count: 1 } }];
@@ -53,5 +55,14 @@ describe.skipIf(!canTrace)('the account of a program', () => {
     const answer = await ask({ ...tiers({ scene: 'block', web }), traffic: [], expect: noRestart });
     expect(textsOf(answer.mechanism).at(-1)).toMatch(/^The event loop of web-\S+ was blocked for about (5\.\d|6)s/);
     expect(answer.settings.found).toEqual([]);
+  });
+
+  test('has the rule that its check has found broken after the story, with the calls of that check', async () => {
+    const clients = { node: rule, count: 1, settleMs: 2000 };
+    const answer = await ask({ ...tiers({}), clients, traffic: [], end: '15s', expect: [] });
+    expect(answer.claims).toMatchObject([{ text: 'the rule of the clients holds' }]);
+    expect(answer.request?.findLast(({ text }) => text.includes('audit'))?.text).toMatch(
+      /clients → web-\S+ +GET \/audit → 200 ok/,
+    );
   });
 });

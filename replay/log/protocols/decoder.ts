@@ -25,6 +25,7 @@ export interface DecodedRequest extends ByteRange {
 export interface DecodedAnswer extends DecodedRequest {
   readonly isError: boolean;
   readonly status?: number;
+  readonly isInTransaction?: true;
 }
 
 /** Without a request, it is what the server has sent unasked. */

@@ -2,7 +2,7 @@
 
 import type { ValueWords } from '../value-words.ts';
 import type { Conversation, DecodedCall, DecodedCalls, ProtocolDecoder } from './decoder.ts';
-import { FieldReader, splitMessages } from './postgres-messages.ts';
+import { FieldReader, type PostgresMessage, splitMessages } from './postgres-messages.ts';
 import { PostgresSession } from './postgres-session.ts';
 import { bufferOf } from './stream-buffer.ts';
 
@@ -54,10 +54,23 @@ function decodeFrom(conversation: Conversation, start: number, serverStart: numb
   // A password that has not been sent to its end is still a password.
   const isInPassword = client.text(clientEnd, clientEnd + 1) === 'p';
   return {
-    calls: session.calls,
+    calls: withTransactions(session.calls, serverMessages),
     clientEnd: isInPassword ? client.length : clientEnd,
     serverEnd: serverMessages[session.serverCount - 1]?.end ?? serverStart,
   };
+}
+
+/** Marks the answers after which the server's next ReadyForQuery has another status than idle. */
+function withTransactions(calls: readonly DecodedCall[], messages: readonly PostgresMessage[]): DecodedCall[] {
+  const ready = messages.filter(({ type }) => type === 'Z');
+  let next = 0;
+  return calls.map((call) => {
+    const { answer } = call;
+    if (answer === undefined) return call;
+    while ((ready[next]?.end ?? Infinity) <= answer.start) next++;
+    const status = String.fromCharCode(ready[next]?.bytes.at(-1) ?? 0);
+    return status === 'T' || status === 'E' ? { ...call, answer: { ...answer, isInTransaction: true } } : call;
+  });
 }
 
 function describeStartup(words: ValueWords, message: Buffer): string {

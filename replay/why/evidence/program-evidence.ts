@@ -3,18 +3,16 @@
  * an exception, the first request that went wrong, and what a healthy run or an earlier time lacks.
  */
 
+import type { ShownCall } from '../../../protocol/client-history.ts';
 import type { CauseChain } from '../../../protocol/reasons/cause.ts';
 import { plural } from '../../../protocol/text/counts.ts';
-import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import type { Call, ConnectionChange, LogEntry } from '../../log/entries.ts';
-import { describeEntry } from '../../log/entry-words.ts';
 import {
   type AlikeEntries,
   isContinuation,
   isWrong,
-  kindOf,
-  lastGoodCall,
   type NestedEntry,
+  openBeside,
   partiesOf,
   rankOf,
   unfoldCall,
@@ -23,6 +21,7 @@ import type { NamedCause } from '../answers.ts';
 import type { ContainerRun } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import type { Try } from '../facts/try-log.ts';
+import { innermostWrongOf, keyOf, quote, quoteCrash, quoteOpen, quoteWay, repeatsOf } from './quotations.ts';
 import { findAbandonedServers, findStaleConnection, findStaleSettings } from './stale-states.ts';
 
 export interface EvidenceScope {
@@ -31,6 +30,8 @@ export interface EvidenceScope {
   readonly toMs: number;
   /** The first failed request, if the answer is about such. */
   readonly failed?: Try | undefined;
+  /** The calls of clients that show a violation, if the answer is about one. */
+  readonly clientCalls?: readonly ShownCall[] | undefined;
   /** Reruns without the trigger. */
   readonly healthy?: readonly RunFacts[];
 }
@@ -40,21 +41,27 @@ type Evidence = Pick<CauseChain<NamedCause>, 'exception' | 'request' | 'log' | '
 /** The most lines from the log beside the request, and the most of one workload while others have something to say. */
 const linesMax = 8;
 const ownLinesMax = 4;
-const framesMax = 6;
 /** What is so near to the end of a run, in ms, had no time to be answered. */
 const inFlightMs = 1000;
 
 /** Returns undefined if no program has a part in what went wrong. */
 export function findEvidence(facts: RunFacts, scope: EvidenceScope): Evidence | undefined {
   if (!facts.processes.hasPrograms) return undefined;
-  const { failed, healthy = [], toMs } = scope;
-  const all = facts.log.entries();
+  const { failed, clientCalls, healthy = [], toMs } = scope;
+  const all = entriesOf(facts);
   const news = findNews(facts, scope);
   const wrong = failed ? entryOfTry(all, failed) : firstWrongOf(news, scope);
-  const way = wrong ? unfoldCall(all, wrong, failed?.endedMs ?? toMs) : [];
+  const untilMs = failed?.endedMs ?? toMs;
+  const ofClients = clientCalls ? unfoldClientCalls(facts, clientCalls, toMs) : [];
+  const way = ofClients.length > 0 || wrong === undefined ? ofClients : unfoldCall(all, wrong, untilMs);
   const shown = way.map(({ entry }) => entry);
   const crashed = firstCrashOf(facts, scope);
-  const told = new Set(shown.map((entry) => keyOf(facts, entry)));
+  const innermost = innermostWrongOf(way);
+  const open =
+    innermost?.kind === 'call'
+      ? openBeside(all, innermost, Math.min(untilMs, innermost.answer?.sentMs ?? Infinity))
+      : [];
+  const told = new Set([...shown, ...open].map((entry) => keyOf(facts, entry)));
   const rest = news.filter(([first]) => !told.has(keyOf(facts, first)) && !isOfCrash(first, crashed));
   const lines = chooseKinds(facts, rest).map((alike) => quote(facts, alike[0], { after: repeatsOf(alike) }));
   const hasWay = shown.some((entry) => isOfProgram(facts, entry));
@@ -63,10 +70,9 @@ export function findEvidence(facts: RunFacts, scope: EvidenceScope): Evidence | 
     const more = plural(rest.length - lines.length, 'more kind', 'more kinds');
     lines.push({ code: 'log', topic: 'more', text: `And ${more} of lines, which troupe trace logs prints.` });
   }
-  const innermost = lastWrongOf(way);
   return {
     exception: crashed ? quoteCrash(facts, crashed) : [],
-    request: hasWay ? quoteWay(facts, way, news) : [],
+    request: hasWay ? [...quoteWay(facts, way, news), ...quoteOpen(facts, open)] : [],
     [healthy.length > 0 ? 'difference' : 'log']: lines,
     seen: [...findStaleConnection(facts, innermost), ...findStaleSettings(facts, shown)],
     lasted: findAbandonedServers(facts, news, toMs),
@@ -75,22 +81,31 @@ export function findEvidence(facts: RunFacts, scope: EvidenceScope): Evidence | 
 
 /** Returns one failed request with what its servers did meanwhile; nothing if none of them is a program. */
 export function quoteRequest(facts: RunFacts, failed: Try): NamedCause[] {
-  const all = facts.processes.hasPrograms ? facts.log.entries() : [];
+  const all = facts.processes.hasPrograms ? entriesOf(facts) : [];
   const wrong = entryOfTry(all, failed);
   const way = wrong ? unfoldCall(all, wrong, failed.endedMs) : [];
   return way.some(({ entry }) => isOfProgram(facts, entry)) ? quoteWay(facts, way, []) : [];
 }
 
 /** Returns the kinds of entries that are new: the healthy runs lack them, or without those the time before the trigger. */
-function findNews(facts: RunFacts, { sinceMs, toMs, healthy = [] }: EvidenceScope): AlikeEntries[] {
+function findNews(facts: RunFacts, { sinceMs, toMs, failed, healthy = [] }: EvidenceScope): AlikeEntries[] {
   const fromMs = sinceMs ?? 0;
   const between = (run: RunFacts, startMs: number, endMs: number) =>
-    run.log.entries().filter((one) => one.atMs >= startMs && one.atMs <= endMs && isOfProgram(run, one));
+    entriesOf(run).filter((one) => one.atMs >= startMs && one.atMs <= endMs && isOfProgram(run, one));
   const keysOf = (run: RunFacts, startMs: number, endMs: number) =>
     between(run, startMs, endMs).map((entry) => keyOf(run, entry));
   // The errors of a start would hide the same errors after a fault.
   const earlier = keysOf(facts, facts.setUpEndMs + inFlightMs, fromMs - 1);
-  const known = new Set(healthy.length > 0 ? healthy.flatMap((run) => keysOf(run, fromMs, toMs)) : earlier);
+  // A client of a database tries commands when it connects that an older server does not know.
+  const tried = between(facts, 0, facts.setUpEndMs + inFlightMs).filter(
+    (one) =>
+      one.kind === 'call' &&
+      one.protocol !== 'http' &&
+      one.answer?.isError &&
+      one.atMs < (failed?.atMs ?? fromMs) - inFlightMs,
+  );
+  const usual = healthy.length > 0 ? healthy.flatMap((run) => keysOf(run, fromMs, toMs)) : earlier;
+  const known = new Set([...usual, ...tried.map((entry) => keyOf(facts, entry))]);
   const isTelling = (entry: LogEntry) => {
     if (entry.kind === 'call')
       return isWrong(entry) && (entry.answer?.isError || facts.endMs - entry.atMs > inFlightMs);
@@ -103,8 +118,11 @@ function findNews(facts: RunFacts, { sinceMs, toMs, healthy = [] }: EvidenceScop
   return [...kinds].flatMap(([key, alike]) => (known.has(key) ? [] : [alike as [LogEntry]]));
 }
 
-function keyOf(facts: RunFacts, entry: LogEntry): string {
-  return kindOf(entry, (address) => facts.processes.workloads.get(address) ?? facts.nameOf(address));
+/** Leaves out how Troupe itself asks a rule for its actions and its check. */
+function entriesOf(facts: RunFacts): readonly LogEntry[] {
+  const isInternal = (one: LogEntry) =>
+    one.kind !== 'line' && one.client === one.server && facts.processes.clients.has(one.client);
+  return facts.remember('entries', () => facts.log.entries().filter((one) => !isInternal(one)));
 }
 
 function isOfProgram({ processes }: RunFacts, entry: LogEntry): boolean {
@@ -122,6 +140,27 @@ function entryOfTry(all: readonly LogEntry[], { client, note, hops, endedMs }: T
   return own.findLast(isSent) ?? own.find((one) => isWrong(one) && (note.flow ?? one.flow) === one.flow);
 }
 
+/** What a server passes on within so many ms of its answer is shown with the call. */
+const aftermathMs = 20;
+
+/** Returns what the last calls of a violation have done in the programs, and the last call before it was found. */
+function unfoldClientCalls(facts: RunFacts, calls: readonly ShownCall[], foundMs: number): NestedEntry[] {
+  const all = entriesOf(facts);
+  const isOfClients = (one: LogEntry): one is Call => one.kind === 'call' && facts.processes.clients.has(one.client);
+  const own = all.filter(isOfClients);
+  const firstOf = ({ startMs, endMs = Infinity }: ShownCall) =>
+    own.find(({ atMs }) => atMs >= startMs - 0.5 && atMs <= endMs) ?? [];
+  const last = own.findLast(({ atMs }) => atMs <= foundMs && atMs > foundMs - inFlightMs);
+  return [...new Set([...calls.slice(-2).flatMap(firstOf), ...(last ? [last] : [])])].flatMap((call) => {
+    const way = unfoldCall(all, call, foundMs);
+    const endMs = (call.answer?.sentMs ?? call.atMs) + aftermathMs;
+    const isPassedOn = (one: LogEntry) =>
+      one.kind === 'call' && one.request === '' && one.atMs >= call.atMs && one.atMs <= endMs;
+    const pushed = all.filter((one) => isPassedOn(one) && !way.some(({ entry }) => entry === one));
+    return [...way, ...pushed.slice(0, ownLinesMax).map((entry) => ({ entry, depth: 1 }))];
+  });
+}
+
 /** Without a trigger, the first errors are often those of a start. The most frequent kind is then the better guess. */
 function firstWrongOf(news: readonly AlikeEntries[], { sinceMs }: EvidenceScope): LogEntry | undefined {
   const kinds = news.filter(([first]) => isWrong(first));
@@ -137,48 +176,6 @@ function chooseKinds(facts: RunFacts, kinds: readonly AlikeEntries[]): AlikeEntr
   return kinds.filter((one) => chosen.has(one));
 }
 
-function quoteWay(facts: RunFacts, way: readonly NestedEntry[], news: readonly AlikeEntries[]): NamedCause[] {
-  const lines = way.map(({ entry, depth }, i) => {
-    const alike = i === 0 ? news.find(([first]) => first === entry) : undefined;
-    return quote(facts, entry, { depth, after: alike && repeatsOf(alike) });
-  });
-  const wrong = lastWrongOf(way);
-  const good = wrong && lastGoodCall(facts.log.entries(), wrong);
-  if (wrong === undefined || good === undefined) return lines;
-  const isOfOtherPod = wrong.server !== undefined && wrong.server !== good.server;
-  const before = quote(facts, good, { before: 'The last good call there: ' });
-  return [...lines, { ...before, ...(isOfOtherPod && { code: 'route', topic: 'other pod' }) }];
-}
-
-/** Returns the innermost call or connection that went wrong. */
-function lastWrongOf(way: readonly NestedEntry[]): Call | ConnectionChange | undefined {
-  return way.flatMap(({ entry }) => (entry.kind === 'line' ? [] : entry)).findLast(isWrong);
-}
-
-function repeatsOf(alike: AlikeEntries): string {
-  const until = formatElapsed(alike.at(-1)?.atMs ?? 0);
-  return alike.length > 1 ? `  (${alike.length.toLocaleString('en')} like it until ${until})` : '';
-}
-
-interface QuoteFrame {
-  readonly depth?: number;
-  readonly before?: string;
-  readonly after?: string | undefined;
-}
-
-function quote(facts: RunFacts, entry: LogEntry, { depth = 0, before = '', after = '' }: QuoteFrame): NamedCause {
-  const { atMs, id } = entry;
-  const nameOfIp = (ip: string) =>
-    (facts.objects.servicesOfAddresses.get(ip)?.service ?? facts.objects.podAt(ip, atMs)?.pod)?.metadata.name ?? ip;
-  const text = describeEntry(entry, (address) => facts.nameOf(address), nameOfIp);
-  return {
-    code: entry.kind === 'line' ? 'log' : 'call',
-    text: `${before}${formatElapsed(atMs)} ${text}${after}`,
-    witnesses: [{ ...(id && { id }), actor: partiesOf(entry)[0] ?? '', atMs }],
-    depth,
-  };
-}
-
 function firstCrashOf({ processes }: RunFacts, { sinceMs = 0, toMs }: EvidenceScope): ContainerRun | undefined {
   const crashMsOf = ({ panic }: ContainerRun) => panic?.atMs ?? Infinity;
   return [...processes.runs.values()]
@@ -190,17 +187,4 @@ function firstCrashOf({ processes }: RunFacts, { sinceMs = 0, toMs }: EvidenceSc
 /** Returns whether a line is among those with which a program has printed its exception. */
 function isOfCrash(entry: LogEntry, run: ContainerRun | undefined): boolean {
   return entry.kind === 'line' && entry.container === run?.address && Math.abs(entry.atMs - run.panic!.atMs) < 50;
-}
-
-function quoteCrash(facts: RunFacts, { panic, input }: ContainerRun): NamedCause[] {
-  const { atMs, witness, text, stack } = panic!;
-  const line = (words: string, depth: number): NamedCause => ({
-    code: 'exit',
-    topic: 'exception',
-    text: facts.hideSecrets(words),
-    witnesses: [witness],
-    depth,
-  });
-  const frames = stack.slice(0, framesMax).map((frame) => line(`at ${frame}`, 1));
-  return [line(`${formatElapsed(atMs)} ${input.pod}: ${text}`, 0), ...frames];
 }

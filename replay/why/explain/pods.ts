@@ -256,7 +256,9 @@ function explainUnreadyContainer(
   const isStarting = listenedMs > atMs || (!wasReady && (readyMs ?? Infinity) - listenedMs < 6 * promptMs);
   const own = describeContainer(course, run.name, 'The');
   const took = formatRough((readyMs ?? listenedMs) - run.atMs);
-  if (isStarting) return say(['starting', 'slow', course], `${own} took ${took} to start.`, run);
+  // Most of the time until it is ready may be the period of its probe.
+  const goal = readyMs === undefined ? 'open its port' : 'become ready';
+  if (isStarting) return say(['starting', 'slow', course], `${own} took ${took} to ${goal}.`, run);
   const probe =
     (shown.code === 'probe' || wasReady) && explainFailedProbe(facts, course, run, ['startup', 'readiness'], atMs);
   if (probe) return probe;

@@ -82,6 +82,8 @@ export class ProcessCourses {
   /** The containers that run users' programs, and how often one was started. */
   readonly programs = new Set<string>();
   programStarts = 0;
+  /** The containers with the clients of an adapter or a rule. */
+  readonly clients = new Set<string>();
   /** The machine of each process, and when those outside of pods started and ended. */
   readonly machines = new Map<string, string>();
   readonly lives = new Map<string, (CausedEvent & { readonly isUp: boolean })[]>();
@@ -179,7 +181,8 @@ export class ProcessCourses {
       const seen = this.#seen({ address, input: own }, atMs);
       const { name } = own.config;
       const run: ContainerRun = { address, name, ...seen, input: own, ports: [], delays: [], busyTimes: [] };
-      const { program, node, executables } = programOf(own.config, own.workload);
+      const { program, node, executables, clients } = programOf(own.config, own.workload);
+      if (clients !== undefined) this.clients.add(address);
       if (program ?? node ?? executables) {
         this.programs.add(address);
         this.programStarts++;

@@ -1,9 +1,10 @@
 /** What the containers of a failing run were started with, and those of the healthy runs were not. No object shows that. */
 
+import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { listWords } from '../../../protocol/text/lists.ts';
 import { differingFields } from '../../diff/fields.ts';
 import { changedSpecFields } from '../explain/changed-fields.ts';
-import type { ContainerRun } from '../facts/process-courses.ts';
+import { type ContainerRun, uidOf } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { describeField, once } from './object-differences.ts';
 import { subjectOf, weights, withoutChance } from './observation.ts';
@@ -18,6 +19,9 @@ export function compareContainers(facts: RunFacts, healthy: readonly RunFacts[],
     const others = ofHealthy.flatMap((containers) => containers.get(key)?.run ?? []);
     const [other] = others;
     if (other === undefined) return [];
+    const first = facts.processes.runs.get(uidOf(run.address))?.find(({ name }) => name === run.name) ?? run;
+    // Restarts do not change what a container has got.
+    const since = deepEqual(first.input.config.env, run.input.config.env) ? first : run;
     const title = `The container ${run.name} of ${run.input.pod}`;
     const program = changedSpecFields(run.input.workload, other.input.workload)
       .filter(({ one, other }) => typeof (one ?? other) !== 'string')
@@ -26,7 +30,7 @@ export function compareContainers(facts: RunFacts, healthy: readonly RunFacts[],
       ...describeVariables(run, others),
       ...(program.length > 0 ? [`runs a program with ${listWords(program, 2)}`] : []),
     ];
-    return texts.map((text) => once('config', subject, `${title} ${text}`, weights.problem, run));
+    return texts.map((text) => once('config', subject, `${title} ${text}`, weights.problem, since));
   });
 }
 

@@ -6,6 +6,14 @@ import type { TraceRecord } from '../../../protocol/trace/records.ts';
 import { followRecords } from '../../../trace/record-stream.ts';
 import { RunFacts } from '../facts/run-facts.ts';
 
+interface FirstRun {
+  /** The most snapshots that it will take. */
+  readonly snapshotCount?: number;
+  /** Whether its facts are known, so that it need not be read. */
+  readonly isKnown?: boolean;
+  readonly header?: RunFacts['header'];
+}
+
 export class RerunReader {
   readonly recorder: Recorder;
   readonly #beginMs: number;
@@ -15,11 +23,10 @@ export class RerunReader {
   #snapshotsLeft: number;
   #historyCost = 0;
 
-  /** The first run will take at most `snapshotCount` snapshots. It is not read if its facts are known. */
-  constructor(beginMs: number, { snapshotCount = 0, isKnown = false } = {}) {
+  constructor(beginMs: number, { snapshotCount = 0, isKnown = false, header }: FirstRun = {}) {
     this.#beginMs = beginMs;
     this.#snapshotsLeft = snapshotCount;
-    this.#facts = isKnown ? undefined : new RunFacts(undefined, beginMs);
+    this.#facts = isKnown ? undefined : new RunFacts(header, beginMs);
     this.recorder = followRecords(beginMs, (record) => {
       this.#facts?.handleRecord(record);
       if (this.#snapshotsLeft > 0) this.#history.push(record);

@@ -1,5 +1,6 @@
 /** Notes what each step of a story does in its run, and so finds the candidates for a cause. */
 
+import type { StoryAction } from '../../../story/format/step.ts';
 import type { Story } from '../../../story/format/story.ts';
 import { elapsed, type RunContext } from '../../../story/play/run-context.ts';
 import { actionNamesIn } from '../../../story/story-actions.ts';
@@ -76,7 +77,7 @@ export class StepLog implements StepCourse {
       const rest = later.filter(({ command }) => command?.do !== 'restart' || first?.command?.do === 'restart');
       if (first === undefined && facts.events.all.some((event) => this.isEndedBy(event, step))) repairs.push(step);
       else {
-        const what = (action === 'join' && describeJoin(facts, atMs)) || `step ${step} (${action})`;
+        const what = describeStep(facts, story.story?.[step - 1] ?? {}, atMs) || `step ${step} (${action})`;
         const event = first ?? { kind: 'change', what, ...fromOutside(atMs), momentMs: atMs, untilMs: atMs };
         candidates.push({ step, events: [event, ...rest] });
       }
@@ -93,9 +94,12 @@ export class StepLog implements StepCourse {
 /** A node registers itself within this many ms. */
 const joinMs = 5000;
 
-function describeJoin({ objects }: RunFacts, atMs: number): string {
+/** Names a step that is no fault and writes no object; empty if its number says most. */
+function describeStep(facts: RunFacts, { request, join }: StoryAction, atMs: number): string {
+  if (request !== undefined) return facts.hideSecrets(`${request.method ?? 'GET'} ${request.url}`);
+  if (join === undefined) return '';
   const isNew = ({ versions: [first] }: VersionList) => first && first.atMs >= atMs && first.atMs < atMs + joinMs;
-  const nodes = objects.versions.ofKind('Node').filter(isNew);
+  const nodes = facts.objects.versions.ofKind('Node').filter(isNew);
   return joinEventNames(nodes.map(({ last }) => `add node ${last.metadata.name}`));
 }
 

@@ -40,7 +40,7 @@ export class StoryReruns implements Reruns {
   readonly #steps = new StepLog();
   readonly #repairs: readonly number[];
   readonly #first: ReadRun;
-  /** Whether reruns check the invariants: for the clients of an adapter, or since one is violated. */
+  /** Whether reruns check the invariants, since one is violated. */
   readonly #isWatched: boolean;
   readonly #snapshots: { readonly checkpoint: Checkpoint; readonly beginReading: () => void }[] = [];
 
@@ -48,7 +48,13 @@ export class StoryReruns implements Reruns {
   constructor(script: PreparedStory, facts: RunFacts, snapshotTimes = snapshotTimesOf(script, facts)) {
     this.script = script;
     let isRecorded = true;
-    const firstReader = new RerunReader(facts.beginMs, { snapshotCount: snapshotTimes.length, isKnown: true });
+    // A trace ends with the steps of its story, and so lacks the last calls of clients.
+    const isKnown = !hasClients(script);
+    const firstReader = new RerunReader(facts.beginMs, {
+      snapshotCount: snapshotTimes.length,
+      isKnown,
+      header: facts.header,
+    });
     this.#first = startRun(script, firstReader, true, () => {
       if (isRecorded) this.#steps.handleInput();
     });
@@ -65,8 +71,9 @@ export class StoryReruns implements Reruns {
     run.context.engine.release();
     isRecorded = false;
     const { stoppedAt } = this.#steps;
-    this.recorded = { facts, cost: facts.cost, outcome, failedSteps: stoppedAt ? [stoppedAt] : [], missed: [] };
-    this.#isWatched = clientImagesOf(script.story).size > 0 || Boolean(outcome.invariants?.violations.length);
+    const read = isKnown ? { facts, cost: facts.cost } : reader.finish();
+    this.recorded = { ...read, outcome, failedSteps: stoppedAt ? [stoppedAt] : [], missed: [] };
+    this.#isWatched = Boolean(outcome.invariants?.violations.length);
     const { candidates, repairs } = this.#steps.findCandidates(script.story, this.recorded.facts);
     this.candidates = candidates;
     this.#repairs = repairs;
@@ -129,8 +136,12 @@ export class StoryReruns implements Reruns {
   }
 }
 
+export function hasClients({ story }: PreparedStory): boolean {
+  return clientImagesOf(story).size > 0;
+}
+
 function snapshotTimesOf(script: PreparedStory, facts: RunFacts): number[] {
-  if (!canStartLate(script) || clientImagesOf(script.story).size > 0) return [];
+  if (!canStartLate(script) || hasClients(script)) return [];
   const events = [...facts.events.all, ...facts.events.flows.values()];
   const named = events.filter((event) => event.what !== '' && !facts.isSetUp(event));
   const times = [...new Set(named.map(({ momentMs }) => Math.floor(momentMs) - snapshotLeadMs))].sort((a, b) => a - b);
@@ -153,8 +164,9 @@ function startRun(script: PreparedStory, reader: RerunReader, isWatched: boolean
   return { run: newRun(script, silentReporter, observer, undefined, options), reader, invariants };
 }
 
-/** Returns a copy, since parts of an outcome belong to its run, which will go back. */
-function outcomeOf({ invariants }: ReadRun, played: RunOutcome): RunOutcome {
+/** Waits for the verdict of the invariants. Returns a copy, since parts of an outcome belong to its run, which will go back. */
+function outcomeOf({ run: { context }, invariants }: ReadRun, played: RunOutcome): RunOutcome {
+  invariants?.end(context.engine, false, context.faults);
   return structuredClone(invariants?.addResults(played) ?? played);
 }
 

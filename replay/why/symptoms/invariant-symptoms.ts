@@ -23,6 +23,7 @@ export function violationSymptom(facts: RunFacts, { invariant, atMs, what, calls
   const isOfClients = clientInvariants.some(({ name }) => name === invariant);
   return {
     answer,
+    clientCalls: isOfClients ? calls : undefined,
     fromMs: calls[0]?.startMs ?? atMs,
     toMs: atMs,
     onsetMs: calls.at(-1)?.startMs ?? atMs,

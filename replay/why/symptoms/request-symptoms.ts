@@ -28,6 +28,7 @@ export function incidentSymptom(failed: FailedRequests, incident: RequestInciden
   const { facts, all } = failed;
   const calls = incident.requests.map((number) => all[number - 1] as FailedCall);
   const endedMs = calls.at(-1)?.endedMs ?? 0;
+  const first = incident.requests[calls.findIndex(({ sentMs }) => sentMs === incident.fromMs)] ?? 0;
   const compare = (rerun: PlayedRerun, leftFlows: readonly string[], fromMs: number): SymptomVerdict => {
     const own = calls.filter(({ client, sentMs }) => sentMs >= fromMs && !leftFlows.includes(client));
     const clients = new Set(own.map(({ client }) => client));
@@ -45,7 +46,7 @@ export function incidentSymptom(failed: FailedRequests, incident: RequestInciden
   };
   return {
     answer: incident,
-    failed: facts.tries.failed[(incident.requests[0] ?? 0) - 1]?.at(-1),
+    failed: facts.tries.failed[first - 1]?.at(-1),
     fromMs: incident.fromMs,
     toMs: endedMs,
     // A few early failures may be chance.

@@ -1,5 +1,6 @@
 /** Something that went wrong in a run, with what its trace says about it and a way to look for it in a rerun. */
 
+import type { ShownCall } from '../../../protocol/client-history.ts';
 import { sentencesOf } from '../../../protocol/reasons/answer-lines.ts';
 import type { Cause } from '../../../protocol/reasons/cause.ts';
 import type { WhyAnswer } from '../answers.ts';
@@ -27,6 +28,8 @@ export interface Symptom extends Period {
   readonly onsetMs: number;
   /** The first of its failed requests, if it has such. */
   readonly failed?: Try | undefined;
+  /** For what clients have found: the calls that show it. */
+  readonly clientCalls?: readonly ShownCall[] | undefined;
   /** Says that it is gone: `the write succeeds`. */
   readonly whenFixed: string;
   /** Whether a rerun must be played to the end of its story. */
@@ -92,14 +95,13 @@ export function hasEvidence({ exception = [], request = [], log = [] }: WhyAnswe
 
 /** Adds what users' programs have done. `healthy` are reruns without the trigger. */
 export function withEvidence(facts: RunFacts, symptom: Symptom, healthy: readonly RunFacts[] = []): WhyAnswer {
-  const { answer, failed, toMs } = symptom;
+  const { answer, failed, clientCalls, toMs } = symptom;
   if (symptom.isOfActors) return answer;
   const events = facts.events.all.filter((one) => one.what !== '' && !facts.isSetUp(one) && one.atMs <= toMs);
-  const triggerMs = Math.min(
-    ...answer.trigger.flatMap(({ event }) => (event?.kind === 'traffic' ? [] : (event?.atMs ?? []))),
-  );
+  const causes = [...answer.trigger, ...(answer.enabledBy ?? [])].flatMap(({ event }) => event ?? []);
+  const triggerMs = Math.min(...causes.filter(({ kind }) => kind !== 'traffic').map(({ atMs }) => atMs));
   const sinceMs = Number.isFinite(triggerMs) ? triggerMs : events.find(({ atMs }) => atMs <= symptom.onsetMs)?.momentMs;
-  const found = findEvidence(facts, { sinceMs, toMs, failed, healthy });
+  const found = findEvidence(facts, { sinceMs, toMs, failed, clientCalls, healthy });
   if (found === undefined) return answer;
   const { lasted, difference = [], ...parts } = found;
   return {

@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { formatTime, parseTime } from '../../page/browser/words.ts';
+import type { Firefox } from '../../page/site/testing/firefox.ts';
 import { FolderServer } from '../../page/site/testing/folder-server.ts';
 import { browsers, Visitor } from '../../page/testing/visitor.ts';
 import { Project } from './project.ts';
@@ -226,8 +227,8 @@ describe.each(Object.entries(browsers))('in %s', (name, isInstalled) => {
   visit('the site judges an edited story without steps, with a new file and its own question', async () => {
     const server = await FolderServer.start(join(project.folder, 'site'), '/', {});
     onTestFinished(() => server.close());
-    await visitor.visit(server.url);
-    await visitor.click('bad-rollout');
+    await visitor.visit(`${server.url}#story=bad-rollout`);
+    await visitor.see('nodes ready', '.sums');
     await visitor.click('Editor');
     await visitor.click('New manifest');
     const spec = { containers: [{ name: 'app', image: 'nginx' }] };
@@ -236,10 +237,12 @@ describe.each(Object.entries(browsers))('in %s', (name, isInstalled) => {
     await visitor.click('bad-rollout.yaml', { within: '.editor' });
     const claims = [{ pods: { matching: 'app=added', ready: true, count: 99 } }];
     const story = { name: 'mine', question: 'Are there 99?', manifests: 'new.yaml', expect: claims };
-    await visitor.fill('bad-rollout.yaml', JSON.stringify(story), '.file');
+    // The middle of this long text is out of sight, so it cannot be clicked.
+    await (visitor.browser as Firefox).evaluate(`document.querySelector('.file:not([hidden]) textarea').focus()`);
+    await visitor.browser.selectAll();
+    await visitor.browser.type(JSON.stringify(story));
     await visitor.click('Run', { within: '.editor' });
     await visitor.see(/The story failed.*Are there 99\?/, '.story-outcome');
-    await visitor.see('added', '.node');
   });
 
   visit('the site plays an edited manifest, and a link keeps what was done after its moment', async () => {

@@ -44,8 +44,14 @@ test('a call has the calls and lines of its server until it has answered', () =>
 test('among many good calls, the one that went wrong stays', () => {
   const outer = call('user', 'web', 0, 100, 500);
   const wrong = call('web', 'api', 1, 0, 409);
-  const all = [outer, wrong, ...Array.from({ length: 20 }, (_, i) => call('web', 'db', 2 + i, 0))];
+  const all = [outer, wrong, ...Array.from({ length: 20 }, (_, i) => call('web', `db-${i}`, 2 + i, 0))];
   expect(unfoldCall(all, outer, 100).map(({ entry }) => entry)).toEqual([outer, wrong, ...all.slice(-4)]);
+});
+
+test('a call that is repeated is shown once, with its count', () => {
+  const outer = call('user', 'web', 0);
+  const tries = [1, 2, 3].map((atMs) => call('web', 'api', atMs, 0, 503));
+  expect(unfoldCall([outer, ...tries], outer, 100).slice(1)).toEqual([{ entry: tries[0], depth: 1, times: 3 }]);
 });
 
 test('a call without an answer ends with its connection', () => {

@@ -6,6 +6,8 @@ import type { Call, ConnectionChange, LogEntry, LoggedLine } from './entries.ts'
 export interface NestedEntry {
   readonly entry: LogEntry;
   readonly depth: number;
+  /** How often the very same happened within its call, if more than once. */
+  readonly times?: number;
 }
 
 /** Entries of one kind, in their order. */
@@ -48,15 +50,29 @@ export function unfoldCall(all: readonly LogEntry[], entry: LogEntry, untilMs: n
   const meanwhile = depth < depthMax ? all.filter((one) => one.atMs >= fromMs && one.atMs <= toMs) : [];
   const byServer = meanwhile.filter((one) => one !== entry && isByServer(one));
   const flows = new Set(byServer.flatMap((one) => (one.kind === 'call' ? one.flow : [])));
-  const inner = mostTelling(byServer.filter((one) => one.kind !== 'connection' || !flows.has(one.flow)));
+  const same = Map.groupBy(
+    byServer.filter((one) => one.kind !== 'connection' || !flows.has(one.flow)),
+    contentOf,
+  );
+  const inner = mostTelling([...same.values()].map(([first]) => first!));
+  const unfoldInner = (one: LogEntry) => {
+    const [first, ...rest] = unfoldCall(all, one, toMs, depth + 1);
+    const times = same.get(contentOf(one))?.length ?? 1;
+    return [{ ...first!, ...(times > 1 && { times }) }, ...rest];
+  };
   // The end of its connection is what became of a call without an answer.
   const isEnd = (one: LogEntry) => one.kind === 'connection' && one.flow === entry.flow && one.change !== 'opened';
   const end = entry.answer?.arrivedMs === undefined ? all.find(isEnd) : undefined;
   return [
     own,
-    ...inner.flatMap((one) => unfoldCall(all, one, toMs, depth + 1)),
+    ...inner.flatMap(unfoldInner),
     ...(end && end.atMs <= untilMs ? [{ entry: end, depth: depth + 1 }] : []),
   ];
+}
+
+function contentOf(entry: LogEntry): string {
+  if (entry.kind === 'line') return entry.text;
+  return `${entry.server} ${entry.kind === 'call' ? [entry.request, entry.answer?.text] : entry.change}`;
 }
 
 /** Of many entries it keeps the first that went wrong, and the last ones. */

@@ -25,8 +25,9 @@ import { innermostWrongOf, keyOf, quote, quoteCrash, quoteOpen, quoteWay, repeat
 import { findAbandonedServers, findStaleConnection, findStaleSettings } from './stale-states.ts';
 
 export interface EvidenceScope {
-  /** The time of the trigger, or else of the first fault or change that may be one. */
+  /** The time of the first cause, or else of the first fault or change that may be one. */
   readonly sinceMs: number | undefined;
+  readonly triggerMs?: number | undefined;
   readonly toMs: number;
   /** The first failed request, if the answer is about such. */
   readonly failed?: Try | undefined;
@@ -43,6 +44,9 @@ const linesMax = 8;
 const ownLinesMax = 4;
 /** What is so near to the end of a run, in ms, had no time to be answered. */
 const inFlightMs = 1000;
+
+/** The first calls on a connection come within this many ms. */
+const greetingMs = 20;
 
 /** Returns undefined if no program has a part in what went wrong. */
 export function findEvidence(facts: RunFacts, scope: EvidenceScope): Evidence | undefined {
@@ -72,7 +76,7 @@ export function findEvidence(facts: RunFacts, scope: EvidenceScope): Evidence | 
   }
   return {
     exception: crashed ? quoteCrash(facts, crashed) : [],
-    request: hasWay ? [...quoteWay(facts, way, news), ...quoteOpen(facts, open)] : [],
+    request: hasWay ? [...quoteWay(facts, way, failed ? [] : news), ...quoteOpen(facts, open)] : [],
     [healthy.length > 0 ? 'difference' : 'log']: lines,
     seen: [...findStaleConnection(facts, innermost), ...findStaleSettings(facts, shown)],
     lasted: findAbandonedServers(facts, news, toMs),
@@ -88,7 +92,7 @@ export function quoteRequest(facts: RunFacts, failed: Try): NamedCause[] {
 }
 
 /** Returns the kinds of entries that are new: the healthy runs lack them, or without those the time before the trigger. */
-function findNews(facts: RunFacts, { sinceMs, toMs, failed, healthy = [] }: EvidenceScope): AlikeEntries[] {
+function findNews(facts: RunFacts, { sinceMs, triggerMs, toMs, failed, healthy = [] }: EvidenceScope): AlikeEntries[] {
   const fromMs = sinceMs ?? 0;
   const between = (run: RunFacts, startMs: number, endMs: number) =>
     entriesOf(run).filter((one) => one.atMs >= startMs && one.atMs <= endMs && isOfProgram(run, one));
@@ -96,15 +100,17 @@ function findNews(facts: RunFacts, { sinceMs, toMs, failed, healthy = [] }: Evid
     between(run, startMs, endMs).map((entry) => keyOf(run, entry));
   // The errors of a start would hide the same errors after a fault.
   const earlier = keysOf(facts, facts.setUpEndMs + inFlightMs, fromMs - 1);
-  // A client of a database tries commands when it connects that an older server does not know.
-  const tried = between(facts, 0, facts.setUpEndMs + inFlightMs).filter(
-    (one) =>
-      one.kind === 'call' &&
-      one.protocol !== 'http' &&
-      one.answer?.isError &&
-      one.atMs < (failed?.atMs ?? fromMs) - inFlightMs,
+  // A client of a database tries commands when it connects, which an older server may not know.
+  const openedMs = new Map(
+    between(facts, 0, toMs)
+      .toReversed()
+      .flatMap((one) => (one.kind === 'line' ? [] : [[one.flow, one.atMs]])),
   );
-  const usual = healthy.length > 0 ? healthy.flatMap((run) => keysOf(run, fromMs, toMs)) : earlier;
+  const isGreeting = (one: LogEntry) =>
+    one.kind === 'call' && one.protocol !== 'http' && one.atMs - (openedMs.get(one.flow) ?? 0) < greetingMs;
+  const tried = between(facts, 0, (failed?.atMs ?? fromMs) - inFlightMs).filter(isGreeting);
+  // Until the trigger, a healthy run is the same run.
+  const usual = healthy.length > 0 ? healthy.flatMap((run) => keysOf(run, triggerMs ?? fromMs, toMs)) : earlier;
   const known = new Set([...usual, ...tried.map((entry) => keyOf(facts, entry))]);
   const isTelling = (entry: LogEntry) => {
     if (entry.kind === 'call')

@@ -18,9 +18,9 @@ export function keyOf(facts: RunFacts, entry: LogEntry): string {
 }
 
 export function quoteWay(facts: RunFacts, way: readonly NestedEntry[], news: readonly AlikeEntries[]): NamedCause[] {
-  const lines = way.map(({ entry, depth }, i) => {
+  const lines = way.map(({ entry, depth, times }, i) => {
     const alike = i === 0 ? news.find(([first]) => first === entry) : undefined;
-    return quote(facts, entry, { depth, after: alike && repeatsOf(alike) });
+    return quote(facts, entry, { depth, after: times ? `  (${times} times)` : alike && repeatsOf(alike) });
   });
   const wrong = innermostWrongOf(way);
   const good = wrong && lastGoodCall(facts.log.entries(), wrong);

@@ -99,9 +99,16 @@ export function withEvidence(facts: RunFacts, symptom: Symptom, healthy: readonl
   if (symptom.isOfActors) return answer;
   const events = facts.events.all.filter((one) => one.what !== '' && !facts.isSetUp(one) && one.atMs <= toMs);
   const causes = [...answer.trigger, ...(answer.enabledBy ?? [])].flatMap(({ event }) => event ?? []);
-  const triggerMs = Math.min(...causes.filter(({ kind }) => kind !== 'traffic').map(({ atMs }) => atMs));
-  const sinceMs = Number.isFinite(triggerMs) ? triggerMs : events.find(({ atMs }) => atMs <= symptom.onsetMs)?.momentMs;
-  const found = findEvidence(facts, { sinceMs, toMs, failed, clientCalls, healthy });
+  const firstMs = Math.min(...causes.filter(({ kind }) => kind !== 'traffic').map(({ atMs }) => atMs));
+  const sinceMs = Number.isFinite(firstMs) ? firstMs : events.find(({ atMs }) => atMs <= symptom.onsetMs)?.momentMs;
+  const found = findEvidence(facts, {
+    sinceMs,
+    triggerMs: answer.trigger[0]?.event?.atMs,
+    toMs,
+    failed,
+    clientCalls,
+    healthy,
+  });
   if (found === undefined) return answer;
   const { lasted, difference = [], ...parts } = found;
   return {

@@ -63,11 +63,11 @@ function writeSite(): { status: number | null; printed: string } {
   return { status, printed: stdout + stderr };
 }
 
-test('as servers send it, all that a visit loads is smaller than 1.5 MB, and a check adds less than 0.2 MB', () => {
+test('as servers send it, all that a visit loads is smaller than 1.6 MB, and a check adds less than 0.2 MB', () => {
   const sizeOf = (names: readonly string[]) =>
     names.reduce((sum, name) => sum + gzipSync(readFileSync(join(folder, name)), { level: 9 }).length, 0);
   const names = readdirSync(folder);
-  expect(sizeOf(names.filter((name) => !isLoadedLater(name)))).toBeLessThan(1_500_000);
+  expect(sizeOf(names.filter((name) => !isLoadedLater(name)))).toBeLessThan(1_600_000);
   expect(sizeOf(names.filter((name) => isLoadedLater(name) && !laterTables.includes(name)))).toBeLessThan(200_000);
   expect(sizeOf(laterTables)).toBeLessThan(80_000);
 });

@@ -9,8 +9,10 @@ import type { Call } from './entries.ts';
 import type { Conversation, DecodedCall, DecodedCalls } from './protocols/decoder.ts';
 import { describeRequest, describeResponse, type HttpContent, http } from './protocols/http.ts';
 import { http2 } from './protocols/http2.ts';
+import { nats } from './protocols/nats.ts';
 import { describeBytes, hideCredentials } from './protocols/other-bytes.ts';
-import { serverProtocols } from './protocols/server-protocols.ts';
+import { postgres } from './protocols/postgres.ts';
+import { redis } from './protocols/redis.ts';
 import type { RecordedConnection, SentPacket, WholeCall } from './recorded-connection.ts';
 import type { ValueWords } from './value-words.ts';
 
@@ -20,7 +22,7 @@ export interface OrderedCall {
   readonly order: number;
 }
 
-const decoders = [...serverProtocols, http2, http];
+const decoders = [postgres, nats, redis, http2, http];
 const unknownAnswer = { expectsAnswer: false, isAnswerUnknown: true } as const;
 
 /** `endMs` is the time of the last record. */

@@ -44,7 +44,7 @@ test('why names the fault without which the clients find no contradiction, and n
   const [answer] = explainByReruns(story, readStory(story)!.facts);
   expect(answer?.headline).toMatch(/an acknowledged write is missing from a later read/);
   expect(answer?.trigger.map(({ event }) => event?.atMs)).toEqual([12_000]);
-  expect(answer?.mechanism.at(-2)?.text).toMatch(/acknowledged/);
+  expect(answer?.history?.at(-2)?.text).toMatch(/acknowledged/);
 });
 
 test('a run can end soon after its first failure', () => {

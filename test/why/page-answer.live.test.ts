@@ -75,7 +75,7 @@ describe.skipIf(!hasChromium)('when CoreDNS has lost its rights', () => {
     await browser.clickOn('document.querySelector(".verdict-button")');
     await browser.waitFor('document.querySelector(".story-outcome:not(:has(.waiting))") !== null');
     const shown = await browser.evaluate<string[]>(
-      `[...document.querySelectorAll('header + .why-answer :is(summary, dd)')].map((one) => one.textContent)`,
+      `[...document.querySelectorAll('header + .failed-claim + .why-answer :is(summary, dd)')].map((one) => one.textContent)`,
     );
     expect(shown).toEqual(sentences);
     expect(shown.join()).toContain('system:coredns');

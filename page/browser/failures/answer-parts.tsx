@@ -1,5 +1,6 @@
 /** The answers of `troupe trace why`, as the verdict, the list of failures and a lab's report draw them. */
 
+import { Fragment } from 'preact';
 import { newClaimsOf, type ShownAnswer, showAnswer } from '../../../protocol/reasons/answer-lines.ts';
 import type { CauseChain } from '../../../protocol/reasons/cause.ts';
 import { EpisodeButton } from '../diagram/view-switch.tsx';
@@ -25,17 +26,17 @@ export function Answers({ answers, isFinal, ...options }: AnswersProps) {
       {answers.map((answer, i) => {
         const shown = showAnswer(answer, isFinal);
         return (
-          <details key={answer.headline} class="why-answer" open={shown.headline === ''}>
-            <summary>
-              {claims[i]?.map(({ text, seen, atMs }) => (
-                <span key={text} class="failed-claim">
-                  ✗ {formatTime(atMs)} {text}: {seen}
-                </span>
-              ))}
-              {shown.headline}
-            </summary>
-            <AnswerParts answer={shown} fromMs={answer.fromMs} {...options} />
-          </details>
+          <Fragment key={answer.headline}>
+            {claims[i]?.map(({ text, seen, atMs }) => (
+              <p key={text} class="failed-claim">
+                ✗ {formatTime(atMs)} {text}: {seen}
+              </p>
+            ))}
+            <details class="why-answer" open={shown.headline === ''}>
+              <summary>{shown.headline || 'What the run shows'}</summary>
+              <AnswerParts answer={shown} fromMs={answer.fromMs} {...options} />
+            </details>
+          </Fragment>
         );
       })}
     </>

@@ -5,7 +5,7 @@ import { combineRecorders } from '../../engine/core/recorder.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import type { RecordedRun } from './recorded-run.ts';
 import { Rerun, type RerunOptions } from './rerun.ts';
-import { RerunComparison } from './rerun-comparison.ts';
+import { RerunComparison, RerunDivergedError } from './rerun-comparison.ts';
 
 /** A finished rerun, and how much of it was compared. */
 export interface RerunResult {
@@ -65,7 +65,8 @@ export function rerunUntil(run: RecordedRun, atMs: number, options: RerunOptions
     return rerun;
   } catch (error) {
     rerun?.engine.release();
-    throw error;
+    // The comparison throws within the step of an actor.
+    throw error instanceof RunFailure && error.cause instanceof RerunDivergedError ? error.cause : error;
   } finally {
     comparison?.close();
   }

@@ -54,6 +54,18 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
   'trace info': [{ reads: 'trace', args: (file) => [file], prints: /^Troupe +0\.\d\.0\+/m }],
   'trace cat': [{ reads: 'trace', args: (file) => [file, '--all'], prints: /^ +\d+\.\d{6}s /m }],
   'trace grep': [{ reads: 'trace', args: (file) => ['-c', '.', file], prints: /^[1-9]\d*$/m }],
+  'trace logs': [
+    { reads: 'trace', args: (file) => [file], prints: /^( +\d+\.\d{6}s |$)/, refuses: /has only the inputs/ },
+  ],
+  'trace exec': [
+    {
+      reads: 'trace',
+      args: (file) => [file, '--at', '9s', 'web', '--', 'true'],
+      // These have a pod of that name.
+      only: /(messages|full|inputs|hosts)\.troupe/,
+      refuses: /produces a different run|was recorded by several hosts/,
+    },
+  ],
   'trace rerun': [{ reads: 'trace', args: (file) => [file], prints: /^(SAME |ANOTHER RUN$)/m, refuses: noSingleRun }],
   'trace replay': [
     { reads: 'trace', args: (file) => [file, '--continue'], prints: /^(SAME$|DIFFERENT )/m, refuses: noMessages },
@@ -138,6 +150,12 @@ const otherCommands =
 test('every command is listed here', async () => {
   const paths = (await completedCommands(rootCommand)).flatMap(({ path, hasParts }) => (hasParts ? [] : [path]));
   expect(paths.filter((path) => !otherCommands.test(path)).sort()).toEqual(Object.keys(fileUses).sort());
+});
+
+test('a run that differs within the step of an actor is not taken for a run that has stopped', async () => {
+  const file = join(import.meta.dirname, 'traces', 'saved-states.troupe');
+  const { printed } = await troupe(['trace', 'exec', file, '--at', '9s', 'web', '--', 'true']);
+  expect(printed).toContain('which produces a different run');
 });
 
 /** Runs a command, which must not crash. Returns its exit code, its standard output, and all that it has printed. */

@@ -96,7 +96,7 @@ export interface CauseChain<Link extends Cause = Cause> {
   readonly exception?: readonly Link[];
   /** The first request that went wrong, and what its servers did meanwhile. */
   readonly request?: readonly Link[];
-  /** Without a healthy rerun: what is new in the programs' logs since the first fault, or else their complaints. */
+  /** What is new in the programs' logs since the first fault, as far as no healthy rerun tells it from theirs. */
   readonly log?: readonly Link[];
   /** What only the failing run has, or only the healthy reruns, in the order of time. */
   readonly difference?: readonly Link[];

@@ -51,7 +51,7 @@ const greetingMs = 20;
 /** Returns undefined if no program has a part in what went wrong. */
 export function findEvidence(facts: RunFacts, scope: EvidenceScope): Evidence | undefined {
   if (!facts.processes.hasPrograms) return undefined;
-  const { failed, clientCalls, healthy = [], toMs } = scope;
+  const { failed, clientCalls, healthy = [], triggerMs = 0, toMs } = scope;
   const all = entriesOf(facts);
   const news = findNews(facts, scope);
   const wrong = failed ? entryOfTry(all, failed) : firstWrongOf(news, scope);
@@ -67,7 +67,10 @@ export function findEvidence(facts: RunFacts, scope: EvidenceScope): Evidence | 
       : [];
   const told = new Set([...shown, ...open].map((entry) => keyOf(facts, entry)));
   const rest = news.filter(([first]) => !told.has(keyOf(facts, first)) && !isOfCrash(first, crashed));
-  const lines = chooseKinds(facts, rest).map((alike) => quote(facts, alike[0], { after: repeatsOf(alike) }));
+  const chosen = chooseKinds(facts, rest);
+  const lines = chosen.map((alike) => quote(facts, alike[0], { after: repeatsOf(alike) }));
+  // Until the trigger, a healthy run is the same run, so what came before it is no difference.
+  const sharedCount = healthy.length > 0 ? chosen.filter(([first]) => first.atMs < triggerMs).length : Infinity;
   const hasWay = shown.some((entry) => isOfProgram(facts, entry));
   if (!hasWay && crashed === undefined && lines.length === 0) return undefined;
   if (rest.length > lines.length) {
@@ -77,7 +80,8 @@ export function findEvidence(facts: RunFacts, scope: EvidenceScope): Evidence | 
   return {
     exception: crashed ? quoteCrash(facts, crashed) : [],
     request: hasWay ? [...quoteWay(facts, way, failed ? [] : news), ...quoteOpen(facts, open)] : [],
-    [healthy.length > 0 ? 'difference' : 'log']: lines,
+    log: lines.slice(0, sharedCount),
+    difference: lines.slice(sharedCount),
     seen: [...findStaleConnection(facts, innermost), ...findStaleSettings(facts, shown)],
     lasted: findAbandonedServers(facts, news, toMs),
   };
@@ -109,7 +113,6 @@ function findNews(facts: RunFacts, { sinceMs, triggerMs, toMs, failed, healthy =
   const isGreeting = (one: LogEntry) =>
     one.kind === 'call' && one.protocol !== 'http' && one.atMs - (openedMs.get(one.flow) ?? 0) < greetingMs;
   const tried = between(facts, 0, (failed?.atMs ?? fromMs) - inFlightMs).filter(isGreeting);
-  // Until the trigger, a healthy run is the same run.
   const usual = healthy.length > 0 ? healthy.flatMap((run) => keysOf(run, triggerMs ?? fromMs, toMs)) : earlier;
   const known = new Set([...usual, ...tried.map((entry) => keyOf(facts, entry))]);
   const isTelling = (entry: LogEntry) => {

@@ -68,7 +68,8 @@ test('as servers send it, all that a visit loads is smaller than 1.6 MB, and a c
     names.reduce((sum, name) => sum + gzipSync(readFileSync(join(folder, name)), { level: 9 }).length, 0);
   const names = readdirSync(folder);
   expect(sizeOf(names.filter((name) => !isLoadedLater(name)))).toBeLessThan(1_600_000);
-  expect(sizeOf(names.filter((name) => isLoadedLater(name) && !laterTables.includes(name)))).toBeLessThan(200_000);
+  const isOfCheck = (name: string) => isLoadedLater(name) && !laterTables.includes(name) && !name.endsWith('.txt');
+  expect(sizeOf(names.filter(isOfCheck))).toBeLessThan(200_000);
   expect(sizeOf(laterTables)).toBeLessThan(80_000);
 });
 

@@ -75,7 +75,7 @@ test.each([
   ['run story.yaml', '"is":"verdict"'],
   ['up --nodes 1 --port 0 --kubeconfig kubeconfig --apply all.yaml', 'kind: Secret'],
 ])('the page of %s masks the password, and keeps the name of the pod', async (command, awaited) => {
-  const told = await toldBy(command, podLog, awaited);
+  const told = await toldBy(command, podLog, awaited, 'postgres-0: readiness probe failed: refused ');
   expect(told.match(password)).toBeNull();
   expect(told).toContain('postgres-0: readiness probe failed: refused (masked)');
 });

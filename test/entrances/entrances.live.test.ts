@@ -72,7 +72,8 @@ describe.each(Object.entries(browsers))('in %s', (name, isInstalled) => {
     await visitor.see('Failed at 1:17.9', '.top');
     if (entrance === 'lab') await visitor.click('Failed at');
     await takePictures(entrance);
-    await visitor.pressUntil('Tab', '✗ 2:00.0');
+    await visitor.see('✗ 2:00.0', '.failed-claim');
+    await visitor.pressUntil('Tab', 'node/node-3 was');
     await visitor.browser.press(' ');
     await visitor.see('it last renewed its lease', '.story-outcome');
     expect(await visitor.read('output')).toBe('1:17.9');

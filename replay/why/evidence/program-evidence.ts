@@ -52,14 +52,14 @@ const greetingMs = 20;
 export function findEvidence(facts: RunFacts, scope: EvidenceScope): Evidence | undefined {
   if (!facts.processes.hasPrograms) return undefined;
   const { failed, clientCalls, healthy = [], triggerMs = 0, toMs } = scope;
-  const all = entriesOf(facts);
+  const crashed = firstCrashOf(facts, scope);
+  const all = entriesOf(facts).filter((entry) => !isOfCrash(entry, crashed));
   const news = findNews(facts, scope);
   const wrong = failed ? entryOfTry(all, failed) : firstWrongOf(news, scope);
   const untilMs = failed?.endedMs ?? toMs;
   const ofClients = clientCalls ? unfoldClientCalls(facts, clientCalls, toMs) : [];
   const way = ofClients.length > 0 || wrong === undefined ? ofClients : unfoldCall(all, wrong, untilMs);
   const shown = way.map(({ entry }) => entry);
-  const crashed = firstCrashOf(facts, scope);
   const innermost = innermostWrongOf(way);
   const open =
     innermost?.kind === 'call'

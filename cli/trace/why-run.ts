@@ -46,6 +46,9 @@ export function printWholeRun(
   if (run !== undefined && answers.length === 0) printIncomplete(terminalOutput(), findIncomplete(run));
   const hasClaims = answers.some(({ claims }) => claims !== undefined);
   if (!hasClaims && failed.count === 0 && writeSymptoms(facts).length === 0) printLine(describeNoFailure(facts));
+  // A trace holds no verdict, so finding nothing in it does not mean that its story has passed.
+  if (run === undefined && answers.length === 0 && facts.header?.story !== undefined)
+    printLine("The story's claims were not checked, so the run may have failed.");
   const request = answers.find(isIncident)?.requests[0];
   if (request === undefined) return undefined;
   return { number: incidents.findIndex(({ requests }) => requests[0] === request) + 1, request };

@@ -44,6 +44,16 @@ test('a failed story and its trace name the same cause', async () => {
   expect(printedByRun).toMatch(cause);
 });
 
+test('without a rerun, a trace in which no request has failed is not taken for a run that has passed', async () => {
+  const other = join(folder, 'other.yaml');
+  const otherTrace = join(folder, 'other.troupe');
+  const claims = [{ log: { line: 'never printed' } }];
+  writeFileSync(other, JSON.stringify({ name: 'a test', manifests: workload('web'), end: '10s', expect: claims }));
+  expect(await runTroupe(['run', other, '--quiet', '--record', otherTrace])).toBe(1);
+  await runTroupe(['trace', 'why', otherTrace, '--no-prove']);
+  expect(output.out).toMatch(/The story's claims were not checked, so the run may have failed\.\n$/);
+});
+
 test('--prove says how many fail without the cause', async () => {
   expect((await why('--prove')).replace(/\s+/g, ' ')).toMatch(
     /without the fault at 0:15\.0, 0 requests fail instead of \d+\. /,

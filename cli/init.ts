@@ -101,7 +101,7 @@ export const command = defineCommand({
     const { adapter, 'first-actor': isActor } = args;
     const ofServer = Object.keys(serverArgs).find((name) => args[name] !== undefined);
     if (ofServer !== undefined && adapter === undefined)
-      throw new UsageError(`--${ofServer} needs an adapter`, 'add --adapter PATH (docs/guides/servers.md)');
+      throw new UsageError(`--${ofServer} needs an adapter`, 'add --adapter PATH (docs/reference/adapters.md)');
     if (adapter !== undefined && (isOutage || args.manifests !== undefined))
       throw conflictOf('adapter', isOutage ? (answered ?? 'trigger') : 'manifests');
     const other = isOutage

@@ -1,6 +1,6 @@
 /** What a run does not simulate: the names of its assumptions, and how an actor reports one while it runs. */
 
-/** The names by which stories accept assumptions, the most consequential first. `docs/concepts/assumptions.md` explains each. */
+/** The names by which stories accept assumptions, the most consequential first. `docs/reference/assumptions.md` explains each. */
 export const assumptionNames = [
   'programs',
   'traffic',

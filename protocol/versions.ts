@@ -1,7 +1,7 @@
 /**
  * The versions of Kubernetes that components can have, and the settings whose defaults differ between them.
  *
- * The API is that of the newest version in all of them. `docs/concepts/upgrades.md` lists everything that a version changes.
+ * The API is that of the newest version in all of them. `docs/reference/kubernetes-upgrades.md` lists everything that a version changes.
  */
 
 import { oldBehaviours } from './old-behaviours.ts';

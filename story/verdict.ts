@@ -67,7 +67,7 @@ export function findIncompleteCauses({ assumptions = [], warnings = [] }: RunEvi
   });
   const ofAssumptions = assumptions.flatMap(({ name, text, effect }) => {
     if (effect === undefined || isUsualAssumption(name)) return [];
-    return { name, text, effect, fix: assumptionFixes[name] ?? 'see docs/concepts/assumptions.md' };
+    return { name, text, effect, fix: assumptionFixes[name] ?? 'see docs/reference/assumptions.md' };
   });
   return [...ofAssumptions, ...ofWarnings];
 }

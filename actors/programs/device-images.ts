@@ -6,7 +6,7 @@
 import type { ContainerProgram, RegistryImage } from '../../protocol/container-program.ts';
 
 const line =
-  'Troupe plays the GPUs and their driver itself: nodes have what "gpus" in their description says (docs/concepts/gpus.md)';
+  'Troupe plays the GPUs and their driver itself: nodes have what "gpus" in their description says (docs/reference/gpus.md)';
 
 /** Returns a program of NVIDIA that runs on, and changes nothing. */
 function idle(image: string, about: string, defaultPorts: readonly number[] = []): RegistryImage {

@@ -14,7 +14,7 @@ import { writeFiles } from '../shared/write-files.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Writes a static site that runs a cluster in the browser, with all experiments. Any web server can serve it under any path, including GitHub Pages (docs/guides/site.md). A site from an earlier version is updated. Exit code: 0 done, 1 the files cannot be written, 2 bad usage.',
+    'Writes a static site that runs a cluster in the browser, with all experiments. Any web server can serve it under any path, including GitHub Pages (docs/reference/site.md). A site from an earlier version is updated. Exit code: 0 done, 1 the files cannot be written, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe generate site site

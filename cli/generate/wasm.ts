@@ -11,7 +11,7 @@ import { printLine } from '../shared/terminal.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Builds a Go program for the simulation, and prints its hash. An image or --addon can name the file on a machine without Go or the source (docs/guides/go.md). Exit code: 0 done, 1 it cannot be built or written, 2 bad usage.',
+    'Builds a Go program for the simulation, and prints its hash. An image or --addon can name the file on a machine without Go or the source (docs/reference/go.md). Exit code: 0 done, 1 it cannot be built or written, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe generate wasm ./cmd/manager manager.wasm

@@ -69,7 +69,7 @@ function programAt(path: string, folder: string): string {
   const [file = ''] = path.split('#');
   const stats = statSync(file, { throwIfNoEntry: false });
   if (stats === undefined) {
-    const fix = 'name a folder with Go files, or a script (docs/guides/servers.md)';
+    const fix = 'name a folder with Go files, or a script (docs/reference/adapters.md)';
     throw new InputError([{ file: path, what: 'there is no such folder or file', fix }]);
   }
   const isGo = stats.isDirectory() || path.endsWith('.wasm');

@@ -70,7 +70,7 @@ export function describeLines(summary: LineSummary | undefined): string[] {
 export function printSilentRuns(output: TextOutput, silent: SilentRuns | undefined, file: string | undefined): void {
   if (silent === undefined || file === undefined) return;
   const runs = plural(silent.times, 'run', 'runs');
-  const text = `In ${runs}, ${shortName(silent.workload)} answered no client after the faults. Is it stuck? An adapter would tell (docs/guides/servers.md).`;
+  const text = `In ${runs}, ${shortName(silent.workload)} answered no client after the faults. Is it stuck? An adapter would tell (docs/reference/adapters.md).`;
   output.print('');
   printWarnings(output, [{ text }]);
   output.print(`  repeat: troupe run ${shellQuote(file)}`);

@@ -13,7 +13,7 @@ import { input, option, under } from '../shared/cli-command.ts';
 export function workersArgs(what: string) {
   return under('worker', {
     ...natsArgs,
-    nats: option('URL', `Runs the ${what} on the workers at these NATS servers (docs/guides/lab.md)`),
+    nats: option('URL', `Runs the ${what} on the workers at these NATS servers (docs/reference/labs.md)`),
     include: input(
       option('PATH', "A file or folder that the story's modules read, to send to the workers; may be repeated"),
     ),

@@ -8,9 +8,9 @@ import { repeatedValues } from './repeated-options.ts';
 export const storyArgs = under('story', {
   set: option('PATH=VALUE', 'Overrides a field of the story, such as cluster.nodes=20; may be repeated'),
   variant: option('NAME', 'Runs a variant of the story, such as fixed'),
-  strict: flag('Fails on unaccepted assumptions, and on warnings about the verdict (docs/concepts/assumptions.md)'),
+  strict: flag('Fails on unaccepted assumptions, and on warnings about the verdict (docs/reference/assumptions.md)'),
   'no-invariants': flag(
-    "Checks only the story's expectations, not the cluster invariants (docs/concepts/invariants.md)",
+    "Checks only the story's expectations, not the cluster invariants (docs/reference/invariants.md)",
   ),
 });
 

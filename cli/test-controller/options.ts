@@ -104,7 +104,7 @@ export function parseTestOptions(args: Args, rawArgs: readonly string[]): TestCo
   if (workload === undefined)
     throw new UsageError(
       'troupe test controller needs a workload',
-      'write --workload FILE; see docs/guides/controllers.md',
+      'write --workload FILE; see docs/reference/controller-tests.md',
     );
   const own = ownArgs(rawArgs);
   const patterns = repeatedValues(own, 'pattern');

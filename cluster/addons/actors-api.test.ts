@@ -13,7 +13,7 @@ test('the reference names every export', () => {
   const members = Object.entries({ api: actorsApi.api, workQueue: actorsApi.workQueue, flag: actorsApi.flag }).flatMap(
     ([name, group]) => Object.keys(group).map((member) => `${name}.${member}`),
   );
-  const page = read('../../docs/reference/addons.md') + read('../../docs/guides/simulated-programs.md');
+  const page = read('../../docs/reference/addons.md') + read('../../docs/reference/simulated-programs.md');
   const names = [...listed, ...Object.keys(actorsApi), ...members];
   expect(names).toContain('InformerSynced');
   expect(names.filter((name) => !new RegExp(`\`${name}\\b`).test(page))).toEqual([]);

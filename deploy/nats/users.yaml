@@ -14,7 +14,7 @@ hosts:
 operators: [operator]
 # nats sub 'c.node.workers-1-7.>'
 readers: [reader]
-# Can watch any message as JSON, including Secrets and tokens (docs/guides/nats-clients.md).
+# Can watch any message as JSON, including Secrets and tokens (docs/reference/nats-clients.md).
 watchers: [watcher]
 # Each can join as the actor of its name. At the API server it is the user nats:NAME, with no rights until RBAC grants some.
 actors: [labeller]

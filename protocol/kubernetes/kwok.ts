@@ -52,5 +52,5 @@ const kindEquivalents = new Map([
 export function kwokWarnings(group: string | undefined, kind: string): readonly string[] {
   if (group !== kwokGroup) return [];
   const equivalent = kindEquivalents.get(kind) ?? 'full nodes serve logs, exec, attach and port-forward themselves';
-  return [`Troupe ignores ${kind} objects of ${kwokGroup}: ${equivalent} (docs/guides/hollow-nodes.md)`];
+  return [`Troupe ignores ${kind} objects of ${kwokGroup}: ${equivalent} (docs/reference/hollow-nodes.md)`];
 }

@@ -65,7 +65,7 @@ test('the built-in kinds without a model are known', () => {
 });
 
 test('the docs explain every name', () => {
-  const page = readFileSync(join(root, 'docs/concepts/assumptions.md'), 'utf8');
+  const page = readFileSync(join(root, 'docs/reference/assumptions.md'), 'utf8');
   const rows = page.split('\n').map((line) => line.split('|')[1] ?? '');
   expect(assumptionNames.filter((name) => !rows.some((cell) => cell.includes(`\`${name}\``)))).toEqual([]);
 });

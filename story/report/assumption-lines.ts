@@ -12,7 +12,7 @@ const nameWidthMax = 24;
 export function printAssumptions(output: TextOutput, lines: readonly AssumptionLine[]): void {
   if (lines.length === 0) return;
   printNamedLines(output, assumptionsHeading, lines);
-  output.print(output.colours.dim('  → docs/concepts/assumptions.md explains how to resolve or accept each one'));
+  output.print(output.colours.dim('  → docs/reference/assumptions.md explains how to resolve or accept each one'));
   output.print('');
 }
 

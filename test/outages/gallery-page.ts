@@ -45,7 +45,7 @@ troupe lab run priorities --vary variants --seeds 1..20   # compares all its var
 troupe lab outages --seeds 1..20                          # does each fail without its fix, and pass with it?
 \`\`\`
 
-On the page, buttons switch between the variants, and the [editor and the terminal](../guides/site.md#terminal-and-editor) change the story and its cluster. The page runs at ten times real time.
+On the page, buttons switch between the variants, and the [editor and the terminal](../reference/site.md#terminal-and-editor) change the story and its cluster. The page runs at ten times real time.
 
 The stories simulate causes and their effects, in smaller clusters and over shorter periods. **The figures come from the story with seed 1, not from the real outage.** Each story states what it assumes beyond its report, and where its fix differs from the report's. In ${standIns} stories, a placeholder replaces a cause that Troupe does not simulate.`;
 }

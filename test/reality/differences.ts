@@ -5,7 +5,7 @@ import type { GrpcFigures } from './grpc-scenario.ts';
 import type { ProxyFigures } from './proxy-scenario.ts';
 import { type ResponseTimes, scenarios } from './scenario.ts';
 
-/** Where Troupe is known to be wrong, by scenario. `docs/concepts/fidelity.md` says why. */
+/** Where Troupe is known to be wrong, by scenario. `docs/reference/fidelity.md` says why. */
 export const knownDifferences: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(scenarios.map(({ name, differs = {} }) => [name, Object.keys(differs)])),
   'cluster: life cycle: preStop hook, kubelet': ['events'],

@@ -10,7 +10,7 @@ import { readMeasured } from './measured.ts';
 import { asMeasured, scenarios } from './scenario.ts';
 import { sendTimesOf, simulate } from './simulated.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/concepts/fidelity.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../docs/reference/fidelity.md'), 'utf8');
 const measured = readMeasured();
 
 test.each(scenarios)('requests take as long as on Linux: $name', (scenario) => {

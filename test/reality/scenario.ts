@@ -18,7 +18,7 @@ export interface Scenario {
   readonly keepsConnections: boolean;
   /** The share of packets that get lost, in each direction. */
   readonly loss?: number;
-  /** The quantiles that differ by more than 15 %, each with the sentence of `docs/concepts/fidelity.md` that says why. */
+  /** The quantiles that differ by more than 15 %, each with the sentence of `docs/reference/fidelity.md` that says why. */
   readonly differs?: Partial<Record<'p50' | 'p90' | 'p99', string>>;
 }
 
@@ -41,7 +41,7 @@ export function asMeasured(scenario: Scenario, { cpuMs = scenario.cpuMs }: Respo
 /** After this time a client gives up. */
 export const timeoutMs = 5000;
 
-/** Why Linux differs: sentences of `docs/concepts/fidelity.md`. */
+/** Why Linux differs: sentences of `docs/reference/fidelity.md`. */
 const busy = 'The slowest requests on a real machine also wait for its other programs.';
 const turns =
   'A real thread keeps its core for a few milliseconds at a time, so a neighbour delays short requests more than in Troupe.';

@@ -29,7 +29,7 @@ test('they stand above the verdict, whose first word stays', () => {
     'Not simulated, so the result may differ on a real cluster:',
     '  annotations     the annotations a.example.com/x, y and b.example.com/z of Deployment/web have no effect',
     '  unknown-images  the image example.com/web is unknown, and is assumed to start in 0.5 s and to serve its ports',
-    '  → docs/concepts/assumptions.md explains how to resolve or accept each one',
+    '  → docs/reference/assumptions.md explains how to resolve or accept each one',
     'PASSED   with 2 assumptions',
   ]);
   expect(print({ assume: ['annotations', 'unknown-images'] })).toEqual(['PASSED']);

@@ -50,7 +50,7 @@ export async function readExperiments(source: RecordingFile): Promise<Experiment
   throw importError(
     source.path,
     `has no supported experiment${reasons}`,
-    'docs/guides/importing.md lists the supported ones',
+    'docs/reference/imports.md lists the supported ones',
   );
 }
 

@@ -1,11 +1,11 @@
-/** Tests that docs/concepts/invariants.md lists all invariants, with what each checks. */
+/** Tests that docs/reference/invariants.md lists all invariants, with what each checks. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { clientInvariants, livenessProperties, safetyInvariants } from './built-in.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../../docs/concepts/invariants.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../../docs/reference/invariants.md'), 'utf8');
 
 /** Returns the rows of the first table under a heading, without those of its head. */
 function rowsUnder(heading: string): string[][] {

@@ -26,7 +26,7 @@ import { uniquePodAddress } from './unique-pod-address.ts';
 import { uniquePodName } from './unique-pod-name.ts';
 import { watchDelivery } from './watches.ts';
 
-/** All safety invariants, as docs/concepts/invariants.md lists them. */
+/** All safety invariants, as docs/reference/invariants.md lists them. */
 export const safetyInvariants: readonly Invariant[] = [
   podRunsOnce,
   uniquePodName,
@@ -48,7 +48,7 @@ export const safetyInvariants: readonly Invariant[] = [
   assertionsHold,
 ];
 
-/** What every healed cluster must reach at the end of a story, as docs/concepts/invariants.md lists it. */
+/** What every healed cluster must reach at the end of a story, as docs/reference/invariants.md lists it. */
 export const livenessProperties: readonly LivenessProperty[] = [nodesReady, controllersDone, podsRun, servicesWhole];
 
 /** What holds for the clients of an adapter. A run without such clients does not test these. */

@@ -67,7 +67,7 @@ export interface InvariantHooks {
 export interface Invariant {
   /** The rule as text, as reports show it. */
   readonly name: string;
-  /** What is checked of it, for docs/concepts/invariants.md. */
+  /** What is checked of it, for docs/reference/invariants.md. */
   readonly checks: string;
   watch(sight: InvariantContext, ruling: ViolationReporter): InvariantHooks;
 }

@@ -114,7 +114,7 @@ test.each([
   ['pods.fliter(p, true).size() > 1', 11, 'there is no "fliter"', 'did you mean "filter"?'],
   ['widgets.all(w, w.spec.size > 1)', 21, 'there is no "size"', 'available: max-size, max__dash__size'],
   ['pods.size()', 0, 'returns int, not true or false', 'compare it with something'],
-  ['pods.size() > ', 14, "Syntax error: mismatched input '<EOF>'", 'see docs/concepts/invariants.md for examples'],
+  ['pods.size() > ', 14, "Syntax error: mismatched input '<EOF>'", 'see docs/reference/invariants.md for examples'],
 ])('%s is refused', (text, at, what, fix) => {
   expect(compile(text, vocabulary, 'truth')).toEqual({ at, what, fix });
 });

@@ -67,7 +67,7 @@ export function compile(text: string, vocabulary: CelEnvironment, type: Expressi
 
 function problemOf({ at, message, unknown }: ExpressionIssue): ExpressionError {
   if (unknown === undefined)
-    return { at, what: readableMessage(message), fix: 'see docs/concepts/invariants.md for examples' };
+    return { at, what: readableMessage(message), fix: 'see docs/reference/invariants.md for examples' };
   const known = [...unknown.known].filter((name) => !/^[_@]/.test(name));
   const suggestion = closestWord(unknown.word, known);
   const some = known.slice(0, 12).join(', ');

@@ -6,7 +6,7 @@ import type { StoredObjects } from '../stored-objects.ts';
 export interface LivenessProperty {
   /** The property as text, as reports show it. */
   readonly name: string;
-  /** What is checked of it, for docs/concepts/invariants.md. */
+  /** What is checked of it, for docs/reference/invariants.md. */
   readonly checks: string;
   /**
    * Returns the first object that has not reached the state, and why; undefined where all have. `isHindered` tells by the

@@ -1,2 +1,2 @@
 # The story that lab.md shows.
-sed -n '/^```yaml file=partition.yaml$/,/^```$/p' "$CHECKOUT/docs/guides/lab.md" | grep -v '^```' > partition.yaml
+sed -n '/^```yaml file=partition.yaml$/,/^```$/p' "$CHECKOUT/docs/reference/labs.md" | grep -v '^```' > partition.yaml

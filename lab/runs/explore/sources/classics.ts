@@ -206,8 +206,12 @@ function drawTogether(
   const lengthMs = lastingFaults.includes(fault) ? outlast(Math.max(usualTimerMs, ...timersMs)) : random.ms(1000, 5000);
   const together = { ...targets, lengthMs, diskFaultMs: diskFaultMs - random.below(500) };
   const [, name, fallback] = faults[fault];
-  const drawOne = (one: UserProcess) =>
-    drawNamedFault(together, name, one) ?? (fallback && drawNamedFault(together, fallback, one));
+  // The one that has just answered returns last, so that a majority has to go on from what it has stored itself.
+  const isLate = (one: UserProcess) => one === first && chosen.length > 2 && targets.links.has(linkOf(one, one));
+  const drawOne = (one: UserProcess) => {
+    const own = isLate(one) ? { ...together, lengthMs: lengthMs + usualTimerMs } : together;
+    return drawNamedFault(own, name, one) ?? (fallback && drawNamedFault(own, fallback, one));
+  };
   const drawn = hit.map(drawOne);
   if (drawn.includes(undefined)) return undefined;
   // Replicas may share a node.

@@ -44,17 +44,22 @@ interface Rhythm {
   readonly mayBeSlow?: true;
 }
 
+/**
+ * Each leader gets a little work done, while the one before it is still cut off. Only then does a lease show that lasts
+ * too long, so if clocks may drift, every second run has this rhythm, and they do drift in it.
+ */
+const leaseRhythm: Rhythm = {
+  awaits: ['write'],
+  linger: [0, 0.05, 0.2, 0.5],
+  rest: [0, 0, 0, 0.5],
+  leaderShare: 0.9,
+  kinds: [1, 1, 2],
+  mayBeSlow: true,
+};
+
 /** The runs use these in turn. */
 const rhythms: readonly Rhythm[] = [
-  // Each leader gets a little work done, while the one before it is still cut off.
-  {
-    awaits: ['write'],
-    linger: [0, 0.05, 0.2, 0.5],
-    rest: [0, 0, 0, 0.5],
-    leaderShare: 0.9,
-    kinds: [1, 1, 2],
-    mayBeSlow: true,
-  },
+  leaseRhythm,
   // Each leader is deposed as soon as it leads.
   {
     awaits: ['leader', 'call', 'call'],
@@ -119,7 +124,9 @@ export class NemesisPlans {
     const round = Math.floor(this.#drawn / fitting.length);
     const rhythm = fitting[this.#drawn++ % fitting.length] as Rhythm;
     const main = members.length > 1 ? outages : { killAtCall: 3, reboot: 1, pause: 0.2 };
-    const chosen = chooseFaults(targets, main, members.length > 1 ? (random.oneOf(rhythm.kinds) ?? 1) : 2);
+    const drifts = rhythm === leaseRhythm ? chooseFaults(targets, { driftAndPartition: 1 }, 1) : [];
+    const kinds = members.length > 1 ? (random.oneOf(rhythm.kinds) ?? 1) : 2;
+    const chosen = [...drifts, ...chooseFaults(targets, main, kinds - drifts.length)];
     const beside = chooseFaults(targets, disturbances, chosen.length === 0 ? 2 : (random.oneOf([0, 0, 1]) ?? 0));
     this.isForbidden = chosen.length + beside.length === 0;
     if (this.isForbidden) return undefined;
@@ -181,8 +188,7 @@ function slowDisks(targets: FaultTargets, members: readonly UserProcess[]): Stri
 function rhythmsFor({ atOnce, drift }: FaultTargets['aim'], members: readonly UserProcess[]): readonly Rhythm[] {
   const hitsTwo = members.length > 1 && !Number.isFinite(atOnce);
   const fitting = rhythms.filter(({ awaits }) => hitsTwo || !awaits.includes('rare step'));
-  // A lease that lasts too long shows only if a new leader writes while the old one is still cut off.
-  return drift === undefined ? fitting : fitting.slice(1).flatMap((other) => [rhythms[0] as Rhythm, other]);
+  return drift === undefined ? fitting : fitting.slice(1).flatMap((other) => [leaseRhythm, other]);
 }
 
 /** Chooses some of the faults that are possible and allowed. */

@@ -45,8 +45,8 @@ function program(name: string): string {
 }
 
 /** Returns the page's code blocks in a language. */
-function blocksOf(language: string, guide = 'testing.md'): string[] {
-  const page = readFileSync(join(root, 'docs', 'guides', guide), 'utf8');
+function blocksOf(language: string, path = 'guides/testing.md'): string[] {
+  const page = readFileSync(join(root, 'docs', path), 'utf8');
   return [...page.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\``, 'gms'))].map(([, block = '']) => block);
 }
 
@@ -162,9 +162,9 @@ test('every link on the packed pages leads to a packed file', () => {
 });
 
 test('the tests on the page compile and pass, and one that fails prints what the page shows', () => {
-  const blocks = blocksOf('ts');
+  const blocks = [...blocksOf('ts'), ...blocksOf('ts', 'reference/testing.md').filter((one) => /^test\(/m.test(one))];
   for (const [i, block] of blocks.entries()) writeFileSync(join(folder, `page-${i}.test.ts`), block);
-  writeFileSync(join(folder, 'namespaces.yaml'), blocksOf('yaml').at(-1) ?? '');
+  writeFileSync(join(folder, 'namespaces.yaml'), blocksOf('yaml', 'reference/testing.md').at(-1) ?? '');
   writeFileSync(join(folder, 'late.test.ts'), (blocks[0] ?? '').replace("'8m'", "'4m'"));
   const options = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2025', '--types', 'node'];
   const tests = readdirSync(folder).filter((name) => name.endsWith('.test.ts'));
@@ -204,14 +204,14 @@ test('the declarations compile under --strict with nothing but the dependencies 
 });
 
 test('the test for another test runner passes there', () => {
-  for (const block of blocksOf('js')) writeFileSync(join(folder, 'page.js'), block);
+  for (const block of blocksOf('js', 'reference/testing.md')) writeFileSync(join(folder, 'page.js'), block);
   const { status, printed } = run(process.execPath, '--test', 'page.js');
   expect(status, printed).toBe(0);
 });
 
 test('the actor of the tutorial and its tests compile and pass', () => {
   const files = ['reaper.ts', 'reaper.test.ts'];
-  for (const file of files) writeFileSync(join(folder, file), blocksOf(`ts file=${file}`, 'actors.md').join(''));
+  for (const file of files) writeFileSync(join(folder, file), blocksOf(`ts file=${file}`, 'guides/actors.md').join(''));
   const options = ['--noEmit', '--strict', '--module', 'nodenext', '--allowImportingTsExtensions', '--types', 'node'];
   expect(run(program('tsc'), ...options, ...files)).toEqual({ status: 0, printed: '' });
   const { status, printed } = run(program('vitest'), 'run', 'reaper', '--testTimeout', '60000');

@@ -16,6 +16,8 @@ export interface Part {
   readonly step: (typeof releaseSteps)[number];
   /** Roughly, on two cores. */
   readonly minutes: number;
+  /** The folders that have all the code and data that it uses, if that is not the whole program. */
+  readonly folders?: readonly string[];
 }
 
 /** Builds the last release in the folder `$release`. */
@@ -29,7 +31,21 @@ const upgrade = `${withRelease} &&
 const longRows: Readonly<Record<string, number>> = { large: 5, check: 4, traces: 2, page: 3, variants: 3 };
 
 const final = (command: string, minutes: number): Part => ({ command, step: 'final', minutes });
-const comparison = (command: string, minutes: number): Part => ({ command, step: 'comparison', minutes });
+const comparison = (command: string, minutes: number, folders?: string[]): Part => {
+  return { command, step: 'comparison', minutes, folders };
+};
+const actorFolders = ['protocol', 'kernel', 'engine', 'actors', 'bench/shared'];
+const storyFolders = [
+  ...actorFolders,
+  'runtimes',
+  'cluster',
+  'faults',
+  'trace',
+  'deploy',
+  'story',
+  'lab',
+  'experiments',
+];
 const benchRow = (row: string) => comparison(`npm run --silent bench alone ${row}`, longRows[row] ?? 1);
 
 /** The parts by name, in the order in which they run. */
@@ -44,9 +60,9 @@ export const parts: Readonly<Record<string, Part>> = {
   outages: comparison('npm run --silent check:outages -- --json > "$TROUPE_FIGURES"', 30),
   hosts: comparison('npm run check:hosts', 40),
   'other-specs': comparison('npm run check:conformance -- --others', 45),
-  kubernetes: comparison('npm run check:kubernetes', 10),
-  'fast-forward': comparison('npm run check:fast-forward', 60),
-  etcd: comparison('npm run check:etcd && npm run check:etcd -- --members 3', 5),
+  kubernetes: comparison('npm run check:kubernetes', 10, ['test/upstream', 'gateway/testing', ...actorFolders]),
+  'fast-forward': comparison('npm run check:fast-forward', 60, ['test/fast-forward', ...storyFolders]),
+  etcd: comparison('npm run check:etcd && npm run check:etcd -- --members 3', 5, ['test/etcd', ...actorFolders]),
   linux: comparison('npm run check:linux -- --except cluster', 20),
   portability: comparison('npm run check:portability', 90),
   'real-cluster': comparison('npm run check:linux -- cluster', 70),

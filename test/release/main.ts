@@ -7,7 +7,7 @@ import { measuredFiles, readResults, root } from '../check-all/figures.ts';
 import { parts } from '../check-all/parts.ts';
 import { decideStep, type ReleaseCheckout } from './next-step.ts';
 import { type CommitHistory, decideRelease, type FileChange, judgePart, kindOfChange } from './verdict.ts';
-import { checkChangelog, releasedEdits, type TextEdits, versionEdits } from './version-texts.ts';
+import { checkChangelog, filesWithVersion, releasedEdits, type TextEdits, versionEdits } from './version-texts.ts';
 
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
 const git = (...words: string[]) => execFileSync('git', words, { cwd: root, encoding: 'utf8', stdio: 'pipe' });
@@ -35,20 +35,25 @@ function setVersion(before: string, version: string): void {
 
 /** Returns the text of a file at a commit; empty if either is missing. */
 function textAt(commit: string, file: string): string {
-  return spawnSync('git', ['show', `${commit}:${file}`], { cwd: root, encoding: 'utf8' }).stdout;
+  return spawnSync('git', ['show', `${commit}:${file}`], { cwd: root, encoding: 'utf8', maxBuffer: 2 ** 28 }).stdout;
 }
 
-function changesSince(commit: string): FileChange[] {
+/** Returns the files that have changed since a commit, in more than their mention of these versions. */
+function changesSince(commit: string, versions: readonly string[]): FileChange[] {
+  const textsOf = (file: string): [string, string] => [textAt(commit, file), textAt('HEAD', file)];
+  const withoutVersion = (text: string) => versions.reduce((rest, version) => rest.replaceAll(version, ''), text);
+  const hasOnlyNewVersion = (file: string) =>
+    filesWithVersion.includes(file) && new Set(textsOf(file).map(withoutVersion)).size === 1;
   return git('diff', '--name-only', '--no-renames', '-z', commit, 'HEAD')
     .split('\0')
-    .filter((file) => file !== '' && !measuredFiles.includes(file))
-    .map((file) => ({ file, kind: kindOfChange(file, () => [textAt(commit, file), textAt('HEAD', file)]) }));
+    .filter((file) => file !== '' && !measuredFiles.includes(file) && !hasOnlyNewVersion(file))
+    .map((file) => ({ file, kind: kindOfChange(file, () => textsOf(file)) }));
 }
 
 function historyOf(commit: string, version: string): CommitHistory | undefined {
   if (spawnSync('git', ['merge-base', '--is-ancestor', commit, 'HEAD'], { cwd: root }).status !== 0) return undefined;
-  const isOfRelease = JSON.parse(textAt(commit, 'package.json')).version === version;
-  return { isOfRelease, changes: isOfRelease ? changesSince(commit) : [] };
+  const then: string = JSON.parse(textAt(commit, 'package.json')).version;
+  return { isOfRelease: then === version, changes: changesSince(commit, [then, version]) };
 }
 
 /** Prints the commits that the comparisons have not seen, for the release notes. */
@@ -64,9 +69,11 @@ function printLaterCommits(results: ReturnType<typeof readResults>): void {
 function judge(version: string, mayRunParts: boolean): number {
   checkChangelog(read('CHANGELOG.md'), version);
   const results = readResults();
-  const verdicts = Object.entries(parts).map(([name, { step }]) => {
+  const histories = new Map<string, CommitHistory | undefined>();
+  const verdicts = Object.entries(parts).map(([name, { step, folders }]) => {
     const result = results[name];
-    return judgePart({ name, step, result, history: result && historyOf(result.commit, version) });
+    const history = result && histories.getOrInsertComputed(result.commit, (commit) => historyOf(commit, version));
+    return judgePart({ name, step, folders, result, history });
   });
   const { action, next, exitCode } = decideRelease(verdicts, mayRunParts);
   if (action === 'release') {

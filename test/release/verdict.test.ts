@@ -1,7 +1,10 @@
 /** A release rests on comparisons from after its last feature, and on final checks of its own code. */
 
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parts } from '../check-all/parts.ts';
+import { filesBelow, readSource, root, targetOf } from '../tidy/sources.ts';
 import {
   decideRelease,
   type FileChange,
@@ -14,7 +17,7 @@ import {
 const passed = { isPassed: true, commit: 'abc', figures: {} };
 
 function after(name: string, ...changes: FileChange[]): PartEvidence {
-  return { name, step: parts[name]!.step, result: passed, history: { isOfRelease: true, changes } };
+  return { name, ...parts[name]!, result: passed, history: { isOfRelease: true, changes } };
 }
 
 describe.each(['etcd', 'live'])('the part %s', (name) => {
@@ -24,7 +27,6 @@ describe.each(['etcd', 'live'])('the part %s', (name) => {
     ['crashed at def', 'not passed', { result: { ...passed, isPassed: false, crashedAt: 'def' } }],
     ['ran with uncommitted changes, at abc+', 'outdated', { result: { ...passed, commit: 'abc+' } }],
     ['ran at abc, which is not in the history of this commit', 'outdated', { history: undefined }],
-    ['ran at abc, before the version was set', 'outdated', { history: { isOfRelease: false, changes: [] } }],
   ])('is refused if it %s', (why, status, evidence) => {
     expect(judgePart({ ...after(name), ...evidence })).toMatchObject({ name, status, why });
   });
@@ -38,6 +40,42 @@ test.each([
   const verdicts = Object.keys(parts).map((name) => judgePart(after(name, { file: 'a', kind })));
   expect(verdicts.filter(({ status }) => status !== 'current').map(({ name }) => name)).toEqual(names);
 });
+
+test.each([
+  ['etcd', 'page/a.ts', 'current'],
+  ['etcd', 'engine/a.test.ts', 'current'],
+  ['etcd', 'engine/README.md', 'current'],
+  ['etcd', 'engineering/a.ts', 'current'],
+  ['etcd', 'engine/a.ts', 'outdated'],
+  ['etcd', 'test/etcd/a.ts', 'outdated'],
+  ['etcd', 'package-lock.json', 'outdated'],
+  ['hosts', 'docs/a.md', 'current'],
+  ['hosts', 'page/a.ts', 'outdated'],
+  ['live', 'docs/a.md', 'outdated'],
+])('if %s has passed before the version was set, and %s has changed, it is %s', (name, file, status) => {
+  const history = { isOfRelease: false, changes: [{ file, kind: 'code' }] } as const;
+  expect(judgePart({ ...after(name), history })).toMatchObject({ status });
+});
+
+test('a final check must run with the new version', () => {
+  const history = { isOfRelease: false, changes: [] };
+  expect(judgePart({ ...after('live'), history })).toMatchObject({ why: 'ran at abc, before the version was set' });
+});
+
+test.each(Object.entries(parts).filter(([, { folders }]) => folders))(
+  'the folders of %s have all that it imports',
+  (_, { folders = [] }) => {
+    const [own = ''] = folders;
+    const reached = new Set(filesBelow(own).filter((path) => !path.endsWith('.test.ts')));
+    for (const path of reached) {
+      if (!path.endsWith('.ts')) continue;
+      const source = readSource(path, readFileSync(join(root, path), 'utf8'));
+      for (const { from } of source.imports) if (from.startsWith('.')) reached.add(targetOf(source, from));
+    }
+    const isOutside = (path: string) => path.includes('/') && !folders.some((one) => path.startsWith(`${one}/`));
+    expect([...reached].filter(isOutside)).toEqual([]);
+  },
+);
 
 test('an outdated part names the first change that counts', () => {
   const changes = [

@@ -13,12 +13,12 @@ export interface FileChange {
 export interface CommitHistory {
   /** Whether it has the version of this release, which is set after the last feature. */
   readonly isOfRelease: boolean;
-  /** What has changed from it to the current commit. */
+  /** What has changed from it to the current commit, apart from the version. */
   readonly changes: readonly FileChange[];
 }
 
 /** All that the verdict on a part depends on. */
-export interface PartEvidence extends Pick<Part, 'step'> {
+export interface PartEvidence extends Pick<Part, 'step' | 'folders'> {
   readonly name: string;
   readonly result: PartResult | undefined;
   /** Undefined if the result's commit is not in the history of the current one. */
@@ -39,8 +39,17 @@ export function kindOfChange(file: string, readTexts: () => [before: string, aft
   return String(before.match(codeBlock)) === String(after.match(codeBlock)) ? 'prose' : 'code';
 }
 
-/** Judges a part. A comparison holds for all later commits. A final check holds until the code changes. */
-export function judgePart({ name, step, result, history }: PartEvidence): PartVerdict {
+/** Tells whether a file can change the result of a comparison that uses some folders. */
+function isCodeOf(folders: Part['folders'], file: string): boolean {
+  if (/\.(md|test\.tsx?)$/.test(file)) return false;
+  return folders === undefined || !file.includes('/') || folders.some((folder) => file.startsWith(`${folder}/`));
+}
+
+/**
+ * Judges a part. A final check holds until any code changes. A comparison holds until its own code changes, and for all
+ * later commits if it has run with the version of this release.
+ */
+export function judgePart({ name, step, folders, result, history }: PartEvidence): PartVerdict {
   const notPassed = (why: string): PartVerdict => ({ name, step, status: 'not passed', why });
   if (result === undefined) return notPassed('has not run');
   const { commit, crashedAt, isPassed } = result;
@@ -50,13 +59,14 @@ export function judgePart({ name, step, result, history }: PartEvidence): PartVe
   const outdated = (why: string): PartVerdict => ({ name, step, status: 'outdated', why });
   if (commit.endsWith('+')) return outdated(`ran with uncommitted changes, at ${commit}`);
   if (history === undefined) return outdated(`ran at ${commit}, which is not in the history of this commit`);
-  if (!history.isOfRelease) return outdated(`ran at ${commit}, before the version was set`);
+  if (step === 'final' && !history.isOfRelease) return outdated(`ran at ${commit}, before the version was set`);
 
-  // `npm test` also checks the links and paths of the pages.
-  const [first, ...others] = history.changes.filter(
-    ({ kind }) => kind === 'code' || (kind === 'prose' && name === 'test'),
-  );
-  if (step === 'comparison' || first === undefined) return { name, step, status: 'current' };
+  const [first, ...others] = history.changes.filter(({ file, kind }) => {
+    if (step === 'comparison') return !history.isOfRelease && kind === 'code' && isCodeOf(folders, file);
+    // `npm test` also checks the links and paths of the pages.
+    return kind === 'code' || (kind === 'prose' && name === 'test');
+  });
+  if (first === undefined) return { name, step, status: 'current' };
   const more = others.length > 0 ? ` and ${others.length} more` : '';
   return outdated(`ran at ${commit}, before changes to ${first.file}${more}`);
 }

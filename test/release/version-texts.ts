@@ -4,6 +4,10 @@
 export type TextEdits = Readonly<Record<string, (text: string) => string>>;
 
 const highlightsMax = 5;
+const manifestsWithVersion = ['deploy/kubernetes/kustomization.yaml', 'deploy/kubernetes/lab/workers.yaml'];
+
+/** The files apart from pages that name the version. */
+export const filesWithVersion = ['package.json', 'package-lock.json', ...manifestsWithVersion];
 
 /** Returns the edits that go with a new version in package.json. */
 export function versionEdits(before: string, version: string): TextEdits {
@@ -12,8 +16,7 @@ export function versionEdits(before: string, version: string): TextEdits {
   return {
     'CHANGELOG.md': (text) =>
       text.includes(`\n## ${version}\n`) ? text : replace(text, /^## Unreleased$/m, `## ${version}`),
-    'deploy/kubernetes/kustomization.yaml': retag,
-    'deploy/kubernetes/lab/workers.yaml': retag,
+    ...Object.fromEntries(manifestsWithVersion.map((path) => [path, retag])),
   };
 }
 

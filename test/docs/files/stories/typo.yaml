@@ -1,3 +1,0 @@
-name: a story with a typo
-cluster:
-  nods: 3

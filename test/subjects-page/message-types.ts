@@ -1,5 +1,5 @@
 /**
- * Finds the types of all messages, `Message<'noun.verb', Body>`, and the actors that handle them.
+ * Finds the types of all messages, `Message<'noun.verb', Body>`.
  *
  * The comment of a type is its description. It can end with "Reply: `a` or `b`." for a request, or with
  * "Stream: `a`, `b`." for a message that opens a stream. A message that is named there needs no comment of its own.
@@ -63,10 +63,4 @@ export function describeMessage({ type, description }: MessageType): string {
 /** Returns the kind of an actor as the page names it. All controllers share one statechart, and count as one. */
 export function pageKindOf(kind: string): string {
   return actorDefinitions.find((one) => one.kind === kind)?.machine.id === 'controller' ? 'controllers' : kind;
-}
-
-/** Returns the kinds of the actors whose statecharts have a transition for a message. */
-export function handlersOf(type: string): string[] {
-  const handlers = actorDefinitions.filter(({ machine }) => machine.events.includes(type));
-  return [...new Set(handlers.map(({ kind }) => pageKindOf(kind)))].sort();
 }

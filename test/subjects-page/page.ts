@@ -12,7 +12,7 @@ import {
   type TypeDeclaration,
   type WrittenType,
 } from './declarations.ts';
-import { describeMessage, handlersOf, type MessageType, messageTypes } from './message-types.ts';
+import { describeMessage, type MessageType, messageTypes } from './message-types.ts';
 import { childSubjects, processSubjects, type SubjectRow } from './subject-table.ts';
 
 const fileOf = (name: string) => `protocol/messages/${name}.ts`;
@@ -116,29 +116,12 @@ function stableSection(name: string, more: readonly string[], known: Set<string>
   return `${table(['message', 'description', ...(hasAnswers ? ['replies'] : [])], rows)}\n\n${fieldTable(roots, known)}`;
 }
 
-function summarizeBody(body: WrittenType): string {
-  if (body.node.type === 'TSUndefinedKeyword') return '';
-  const names = [...new Set(allFieldsOf(body).map(nameOf))];
-  return code(names.length > 0 ? names.join(', ') : formatType(body).text);
-}
-
-/** Returns whether a message is a reply to this request, and to no other. */
-function isOnlyReplyTo({ type }: MessageType, request: MessageType | undefined): boolean {
-  const requests = messageTypes.filter(({ replies, stream }) => [...replies, ...stream].includes(type));
-  return requests.length === 1 && requests[0] === request;
-}
-
 function internalSection(title: string, messages: readonly MessageType[]): string {
   const files = [...new Set(messages.map(({ file }) => code(file)))];
-  const rows = messages.map((one, i) => [
-    code(one.type),
-    isOnlyReplyTo(one, messages[i - 1]) ? one.description : describeMessage(one),
-    handlersOf(one.type).join(', '),
-    answersOf(one),
-    summarizeBody(one.body),
-  ]);
-  const head = ['message', 'description', 'handled by', 'replies', 'body'];
-  return `### ${title}\n\nSource: ${files.join(', ')}.\n\n${table(head, rows)}`;
+  const rows = messages
+    .filter(({ description }) => description !== '')
+    .map((one) => [code(one.type), one.description, answersOf(one)]);
+  return `### ${title}\n\nSource: ${files.join(', ')}.\n\n${table(['message', 'description', 'replies'], rows)}`;
 }
 
 function internalSections(): string {
@@ -232,7 +215,7 @@ ${stableSection('system', [], known)}
 
 ## Internal messages
 
-The built-in actors send these to each other. They appear in traces, and faults can select them by type. "Handled by" lists the kinds of actors whose statecharts take the message. Where it is empty, the receiver is the gateway, a host or a story, or nothing acts on it. "Body" lists the names of the fields; their types are in the source. A message without a description answers the one above it.
+The built-in actors send these to each other. They appear in traces, and faults can select them by type. Their fields may change in any release, so they are described only in the source. A reply that needs no description has no row of its own.
 
 ${internalSections()}
 

@@ -9,7 +9,7 @@ import { childSubjects, processSubjects } from './subject-table.ts';
 const page = writePage();
 const subjects = [...processSubjects, ...childSubjects];
 const byType = new Map(messageTypes.map((one) => [one.type, one]));
-const hasRow = (type: string) => page.includes(`\n| \`${type}\` |`);
+const isNamed = (type: string) => page.includes(`\`${type}\``);
 
 test('the page has the subjects and messages as they are defined', async () => {
   await expect(page).toMatchFileSnapshot('../../docs/reference/subjects.md');
@@ -32,7 +32,7 @@ test('every event of a statechart is on the page, unless actors only raise it fo
   const isRaised = (type: string) => written.includes(`'${type}'`) || written.includes(`\`${type.split('.')[0]}.$`);
   const lacking = actorDefinitions.flatMap(({ kind, machine }) =>
     machine.events
-      .filter((type) => !/^xstate\.|\*$/.test(type) && !hasRow(type) && !isRaised(type))
+      .filter((type) => !/^xstate\.|\*$/.test(type) && !isNamed(type) && !isRaised(type))
       .map(
         (type) => `${kind} takes ${type}: declare it as Message<'${type}', Body>, or raise it as { type: '${type}' }`,
       ),

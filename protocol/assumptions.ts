@@ -30,7 +30,6 @@ export const assumptionNames = [
   'roles',
   'disks',
   'autoscaler',
-  'resizes',
   'dns',
   'outside-servers',
   'uncalled-services',

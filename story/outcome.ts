@@ -204,6 +204,7 @@ export interface RunWarning {
     | 'unreadable'
     | 'dropped-client'
     | 'dropped-expectations'
+    | 'silent-server'
     | 'missed-fault'
     | 'never-done'
     | 'never-served'

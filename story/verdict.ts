@@ -38,6 +38,7 @@ const warningFixes: Partial<Record<RunWarning['name'], string>> = {
   'never-served': 'make it start, or let the story expect that it does not',
   'never-reached': 'add that server to the manifests, and give the program its address',
   'missed-fault': 'correct that step of the finding, or delete the finding and search again',
+  'silent-server': 'run that file and read the logs, or add a rule or an adapter, whose clients must be served again',
   'dropped-client': 'move it to the manifests of the story, where the search runs it',
   'dropped-expectations': 'add an expectation that holds after any faults, such as "ready: all" or "answers: all"',
 };
@@ -54,6 +55,9 @@ const assumptionFixes: Partial<Record<AssumptionName, string>> = {
   commands: 'do without it, or for a script, describe it with "commands" or "files" in the image',
   'image-files': 'add a file with "include", or run the real image with "linux"',
   probes: 'set "ports" or "replies" in the image',
+  disks: 'give the claim a local volume, where a power cut loses unsynced writes',
+  kinds: 'replace it with a NetworkPolicy, or check by hand what it allows',
+  'left-out': 'replace it with a NetworkPolicy, or check by hand what it allows',
   pages: 'set "replies" in the image',
   memory: 'set "memoryBytes" in the image',
   protocols: 'run the real server with "linux: docker" in the workload of its image, or set "rawReplies" there',

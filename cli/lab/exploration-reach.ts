@@ -5,11 +5,10 @@ import type { LineSummary } from '../../lab/runs/coverage/line-coverage.ts';
 import { reaches } from '../../lab/runs/explore/faults/aim.ts';
 import { faultKinds } from '../../lab/runs/explore/faults/fault-kinds.ts';
 import { hintedFaultsOf } from '../../lab/runs/explore/faults/hinted-faults.ts';
-import type { SilentRuns, WorkloadReach } from '../../lab/runs/explore/sources/search-reach.ts';
+import type { WorkloadReach } from '../../lab/runs/explore/sources/search-reach.ts';
 import type { WorkloadSchedules } from '../../lab/runs/explore/sources/workload-schedules.ts';
 import { padColumns } from '../../protocol/text/columns.ts';
 import { plural } from '../../protocol/text/counts.ts';
-import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { searchedFaults } from '../../story/format/story.ts';
 import { printWarnings } from '../../story/report/warning-lines.ts';
@@ -66,14 +65,13 @@ export function describeLines(summary: LineSummary | undefined): string[] {
   ].filter((line) => line !== false);
 }
 
-/** Warns of the runs in which a server has fallen silent. Its clients may just have given up, so they have passed. */
-export function printSilentRuns(output: TextOutput, silent: SilentRuns | undefined, file: string | undefined): void {
-  if (silent === undefined || file === undefined) return;
-  const runs = plural(silent.times, 'run', 'runs');
-  const text = `In ${runs}, ${shortName(silent.workload)} answered no client after the faults. Is it stuck? An adapter would tell (docs/reference/adapters.md).`;
+export function printIgnoredClaims(output: TextOutput, texts: readonly string[]): void {
+  if (texts.length === 0) return;
   output.print('');
-  printWarnings(output, [{ text }]);
-  output.print(`  repeat: troupe run ${shellQuote(file)}`);
+  printWarnings(
+    output,
+    texts.map((text) => ({ text })),
+  );
 }
 
 /** Returns a line for each group of faults that no run has had. */

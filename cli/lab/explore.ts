@@ -32,7 +32,7 @@ import {
   printFinding,
   printOldFindings,
 } from './exploration-progress.ts';
-import { printLines, printReach, printSilentRuns } from './exploration-reach.ts';
+import { printIgnoredClaims, printLines, printReach } from './exploration-reach.ts';
 import { summaryOfSearch } from './search-summary.ts';
 import { jobsArg, parseJobs } from './seeds.ts';
 import { stderrStatus } from './status-line.ts';
@@ -154,8 +154,6 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
   print(
     `${colours.bold(world.preparedStory.story.name)}  ${colours.dim(`${world.file}  seed ${options.seed}  ${out}`)}`,
   );
-  const leftOut = plural(world.leftOut, 'expectation', 'expectations');
-  if (world.leftOut > 0) print(colours.dim(`ignoring ${leftOut} on the course of the run, which faults change`));
   if (stored.length > 0) print(colours.dim(`resuming from ${stored.length} stories`));
   const progress = new ExplorationProgress(stderrStatus, search, options, options.log);
   let isInterrupted = false;
@@ -181,7 +179,7 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
       progress.end();
     }
   });
-  const { found, silentFile, caveat, incomplete } = search;
+  const { found, caveat, incomplete } = search;
   if (progress.runs === 0) options.log.write('warn', 'no run finished');
   else options.log.write('info', `${progress.runs} runs have failed for ${found.length} reasons`);
   printOldFindings(output, search.oldFindings);
@@ -194,7 +192,7 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
       componentCoverage(explorer.coverage, componentsOf(world.preparedStory.story.cluster?.addons).definitions),
       options,
     );
-  printSilentRuns(output, explorer.workloads?.reach.silent, silentFile);
+  printIgnoredClaims(output, search.ignoredClaims);
   printEffort(output, progress, explorer, incomplete);
   const untested = search.oldFindings.filter(({ result }) => result !== 'passes now').length;
   const result = {
@@ -205,6 +203,7 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
     acceptance: incomplete && describeAcceptance(incomplete, world.preparedStory),
     suffix:
       (caveat === undefined ? '' : `, but ${caveat}`) +
+      (world.leftOut.length === 0 ? '' : `, with ${plural(world.leftOut.length, 'claim', 'claims')} ignored`) +
       (untested === 0 ? '' : `, with ${plural(untested, 'old finding', 'old findings')} untested`) +
       verdictSuffix({ ...progress, warnings: progress.warnings.all }, ', '),
   };

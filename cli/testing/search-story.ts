@@ -81,7 +81,11 @@ export async function search(story: string, options: SearchOptions = {}): Promis
       { file: story, what: 'nothing in it may have a fault', fix: 'see explore.aim and explore.spare' },
     ]);
   if (running.incomplete !== undefined) throw incompleteError(story, running.incomplete);
-  const warnings = [...running.warnings.all.map(({ text }) => text), ...[running.caveat ?? []].flat()];
+  const warnings = [
+    ...running.warnings.all.map(({ text }) => text),
+    ...running.ignoredClaims,
+    ...[running.caveat ?? []].flat(),
+  ];
   return { runs: running.runs, findings, oldFindings: running.oldFindings, warnings };
 }
 

@@ -1,8 +1,9 @@
 /** The list of assumptions leads with what can change the verdict, hides no cause, and raises no false alarm. */
 
 import { expect, test } from 'vitest';
+import { findIncompleteCauses } from '../verdict.ts';
 import { assumptionsOf, commonAssumptions, linesOf } from './assumption.ts';
-import { deployment, itemsOf, play, service } from './testing/small-app.ts';
+import { definition, deployment, itemsOf, play, service } from './testing/small-app.ts';
 
 const redis = { image: 'redis', ports: [{ containerPort: 6379 }] };
 const shelf = [deployment('shelf', redis), service('shelf', { ports: [{ port: 80, targetPort: 6379 }] })];
@@ -18,6 +19,18 @@ test('an undescribed call comes first once its Service was disrupted, and the us
     { name: 'unused-images' },
     { text: 'example.com/desk starts in 0.5 s (unknown-images); redis behaves as modeled (catalogue-images)' },
   ]);
+});
+
+test.each([
+  ['CiliumNetworkPolicy', true, ['kinds']],
+  ['CiliumNetworkPolicy', false, []],
+  ['CiliumNode', true, []],
+])('a %s that nothing enforces, with traffic: %s', (kind, hasTraffic, names) => {
+  const custom = { apiVersion: 'cilium.io/v1', kind, metadata: { name: 'a' } };
+  const manifests = [definition('cilium.io', kind), custom, deployment('web'), service('web')];
+  const traffic = hasTraffic ? [{ name: 'a', to: 'http://web/', rate: '1/s' }] : [];
+  const causes = findIncompleteCauses(play(manifests, { traffic }));
+  expect(causes.map(({ name }) => name)).toEqual(names);
 });
 
 test('a failed story names the assumptions about what is not ready', () => {

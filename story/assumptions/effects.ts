@@ -15,6 +15,8 @@ export interface RunCourse {
   /** Whether some of them failed, and whether all of one flow did. */
   readonly hasFailedRequests: boolean;
   readonly hasDeadFlow: boolean;
+  /** Whether a node has lost its power. */
+  readonly hasPowerCut: boolean;
   /** Whether a step waited in vain, or an expectation missed an object. */
   readonly missesSomething: boolean;
   /** The workloads that have lost a ready pod, or that a fault has hit. */
@@ -39,6 +41,9 @@ const risks: Partial<Record<AssumptionName, string>> = {
   'image-files': 'the program may behave differently in the real image',
 };
 
+/** The custom kinds of network plugins and meshes that turn requests away. */
+const accessPolicy = /(NetworkPolicy|AuthorizationPolicy)\//;
+
 /** Finds the effects of assumptions on one run. */
 export class VerdictEffects {
   readonly #course: RunCourse;
@@ -58,19 +63,23 @@ export class VerdictEffects {
       return 'it says nothing about the programs of these pods';
     if (!this.#course.hasPassed) return this.#ofFailure(name, this.#allWorkloadsOf(omissions));
     const serious = omissions.filter(({ isMinor }) => !isMinor);
+    const policies = serious.map(({ subject }) => subject).filter((subject) => accessPolicy.test(subject));
+    if ((name === 'kinds' || name === 'left-out') && policies.length > 0 && this.#course.hasTraffic)
+      return `${list(policies)} may block requests that succeeded here`;
     return serious.length === 0 ? undefined : this.#ofPass(name, this.#allWorkloadsOf(serious));
   }
 
   #ofPass(name: AssumptionName, workloads: readonly string[]): string | undefined {
     if (name === 'protocols') return 'the client never got the answer of a real server, so it has not done its work';
     if (name === 'computing') return 'on a real node, the container may be restarted meanwhile';
-    const { disturbed, hasTraffic } = this.#course;
+    const { disturbed, hasTraffic, hasPowerCut } = this.#course;
     const hit = workloads.filter((one) => disturbed.has(one));
     const was = `${list(hit)} ${hit.length === 1 ? 'was' : 'were'} disrupted`;
     if (name === 'programs' && workloads.length > 0) return `${list(workloads)} did not run as written`;
     if (risks[name] !== undefined && workloads.length > 0) return `for ${list(workloads)}, ${risks[name]}`;
     if (name === 'pages' && hasTraffic) return 'requests that succeeded here may get 404 from the real server';
     if (hit.length === 0) return undefined;
+    if (name === 'disks' && hasPowerCut) return `${was}, and a real power cut loses what was not synced`;
     if (name === 'calls' || name === 'uncalled-services') return `${was}, and no caller noticed; real callers may fail`;
     const unprobed = name === 'unknown-images' && hasTraffic ? hit.filter((one) => this.#isUnprobed(one)) : [];
     if (unprobed.length === 0) return undefined;

@@ -1,6 +1,6 @@
 /**
  * Finds the containers that really compute for so long that their liveness probe would restart them. Real CPU time does
- * not repeat, so only a single run may ask for this, and it is in no trace.
+ * not repeat, so only a run from the start may ask for this, and it is in no trace.
  */
 
 import type { AppContainerState } from '../../actors/node/container/app/state.ts';
@@ -20,6 +20,8 @@ export class LongComputations implements Recorder {
   /** By the names of containers. */
   readonly #longest = new Map<string, Computation & { readonly allowedMs: number }>();
 
+  #isStopped = false;
+
   constructor(engine: Engine, pods: () => readonly Pod[]) {
     this.#engine = engine;
     this.#pods = pods;
@@ -34,6 +36,12 @@ export class LongComputations implements Recorder {
     }));
   }
 
+  /** Ends the measuring, before the run goes back to a checkpoint. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#longest.clear();
+  }
+
   reported(address: string, evidence: Evidence): void {
     const name = evidence.type === 'omission.found' && evidence.omission.name;
     if (name === 'linux' || name === 'node') this.#containers.add(address);
@@ -44,7 +52,7 @@ export class LongComputations implements Recorder {
   }
 
   stepped(address: string): void {
-    if (!this.#containers.has(address)) return;
+    if (this.#isStopped || !this.#containers.has(address)) return;
     const { programs = {} } = this.#engine.selfOf(address).state as AppContainerState;
     for (const state of Object.values(programs)) {
       const computation = (state as { computing?: ComputingMeter } | undefined)?.computing?.takeLongest();

@@ -8,6 +8,7 @@ import { findIncompleteCauses, incompleteOf, incompleteWarnings } from '../verdi
 export const strictNames: readonly string[] = [
   ...incompleteWarnings,
   'component-down',
+  'excused-items',
   'no-effect',
   'lag',
   'delay',

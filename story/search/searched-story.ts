@@ -29,8 +29,8 @@ export interface SearchedStory {
   readonly expect: readonly Expectation[];
   /** The expectations that no request fails. They apply to a run that only changes the pace of the traffic. */
   readonly faultless: readonly Expectation[];
-  /** Number of expectations left out, since they depend on the story's own steps. */
-  readonly leftOut: number;
+  /** The words of the expectations that are left out, since they depend on the story's own steps. */
+  readonly leftOut: readonly string[];
 }
 
 /** Returns what a search keeps of a story. `ignored` has the words of the expectations that only its steps make true. */
@@ -54,7 +54,7 @@ export function searchedStoryOf(whole: PreparedStory, ignored: readonly string[]
       const { p50, p99, ...counts } = traffic ?? {};
       return { traffic: counts, ...(say && { say }) };
     }),
-    leftOut: expectations.length - expect.length + countExpectations(whole) - countExpectations(preparedStory),
+    leftOut: [...expectations.filter((one) => !isLasting(one, aim)).map(describeExpectation), ...ignored],
   };
 }
 

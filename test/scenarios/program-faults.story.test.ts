@@ -106,6 +106,27 @@ test.each([
   expect(linesOf(world, 'writer').filter((line) => !line.startsWith('container'))).toEqual(['nothing', found]);
 });
 
+test('a power cut of a CSI disk loses nothing, so it is no pass, unlike a kill', () => {
+  const [apiVersion, provisioner] = ['storage.k8s.io/v1', 'ebs.csi.aws.com'];
+  const spec = { accessModes: ['ReadWriteOnce'], storageClassName: 'a', resources: { requests: { storage: '1Gi' } } };
+  const mounted = { volumeMounts: [{ name: 'data', mountPath: '/data' }] };
+  const endAfter = (crash: { node: string } | { pod: string; container: string }) => {
+    const world = cluster({ nodes: 1, images });
+    world.apply([
+      { apiVersion, kind: 'CSIDriver', metadata: { name: provisioner }, spec: { attachRequired: true } },
+      { apiVersion, kind: 'StorageClass', metadata: { name: 'a' }, provisioner },
+      { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'a' }, spec },
+      podOf('writer', 'writer', mounted, { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'a' } }] }),
+    ]);
+    world.runFor('1m');
+    world.do({ crash, ...('node' in crash && { for: '1s' }) });
+    world.runFor('1m');
+    world.end();
+  };
+  expect(() => endAfter({ node: 'node-1' })).toThrow('a real power cut loses what was not synced');
+  expect(() => endAfter({ pod: 'writer', container: 'main' })).not.toThrow();
+});
+
 test('a kill loses no write of a large file', () => {
   const world = cluster({ nodes: 1, images });
   const mounted = { volumeMounts: [{ name: 'data', mountPath: '/data' }] };

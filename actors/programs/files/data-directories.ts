@@ -57,5 +57,5 @@ export function checkDataDirectory(
     error === undefined
       ? `${config.image} is assumed to start with the root of a disk at ${path}; it may refuse that, so use a subdirectory`
       : `the disk at ${path} is assumed to be new, with only lost+found, which ${workload.stock} refuses; use a subdirectory`;
-  return { error, omission: { name: 'disks', subject: path, text } };
+  return { error, omission: { name: 'disks', subject: path, text, isMinor: true } };
 }

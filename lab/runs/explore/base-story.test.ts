@@ -44,7 +44,10 @@ test("expectations about the story's own faults, or about traffic that ends, are
     { during: 'fault', success: '>= 50%' },
     { of: 'early', failed: 0 },
   ];
-  expect(baseStoryWith(conditions)).toMatchObject({ expect: [], leftOut: conditions.length });
+  expect(baseStoryWith(conditions)).toMatchObject({
+    expect: [],
+    leftOut: ['< 90%', 'at least 1', 'during the fault', 'early'].map((words) => expect.stringContaining(words)),
+  });
 });
 
 test.each<[string, object, boolean]>([

@@ -55,7 +55,7 @@ export function loadBaseStory(paths: readonly string[], set: readonly string[] =
   const searched = searchedStoryOf(whole, ignored);
   const count = countExpectations(whole);
   const stable = whole.story.expect?.filter((one) => one.stable !== undefined) ?? [];
-  const isAnyKept = count > searched.leftOut + stable.length;
+  const isAnyKept = count > searched.leftOut.length + stable.length;
   const dropped = [...warnOfDroppedClients(whole), ...(isAnyKept ? [] : warnOfDroppedExpectations(count))];
   return { ...searched, file, paths, ignored, dropped };
 }

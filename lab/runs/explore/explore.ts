@@ -133,6 +133,7 @@ export function jobOf(world: BaseStory, candidate: ScheduleCandidate): TrialJob 
     endsAtFailure: true,
     hasActivity: true,
     hasPods: schedule.length === 0,
+    measuresComputing: schedule.length === 0 && candidate.sharedMs === undefined,
     nemesis,
     optionalSteps: schedule.length,
     beginning: beginningOf(candidate),

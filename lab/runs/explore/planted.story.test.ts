@@ -69,7 +69,7 @@ const shop: BaseStory = {
     { answers: 'all', within: '10m' },
   ],
   faultless: [],
-  leftOut: 0,
+  leftOut: [],
   paths: [],
   ignored: [],
   dropped: [],

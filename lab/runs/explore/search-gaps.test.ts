@@ -24,6 +24,15 @@ test.each<[string, Partial<Trial>[], string[]]>([
   expect(gaps.incomplete?.assume ?? []).toEqual(names);
 });
 
+test('a server that has fallen silent counts, also if other runs were served', () => {
+  const gaps = new SearchGaps([], undefined);
+  gaps.add(trialWith(1, {}, {}));
+  gaps.addSilence('default/deployment/web', 'corpus/1.yaml');
+  expect(gaps.incomplete?.causes).toMatchObject([
+    { name: 'silent-server', text: expect.stringMatching(/^web answered no client .* corpus\/1\.yaml/) },
+  ]);
+});
+
 test('a client that it has dropped counts, unless the story accepts that', () => {
   expect(new SearchGaps([dropped], []).incomplete?.causes).toMatchObject([dropped]);
   expect(new SearchGaps([dropped], ['dropped-client']).incomplete).toBeUndefined();

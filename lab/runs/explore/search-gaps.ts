@@ -16,7 +16,8 @@ const ofAllRuns: readonly string[] = [
 ];
 
 export class SearchGaps {
-  readonly #dropped: readonly RunWarning[];
+  /** Those that are about no single run. */
+  readonly #warnings: RunWarning[];
   readonly #assume: readonly string[] | undefined;
   readonly #causes = new Map<string, { readonly first: readonly IncompleteCause[]; runs: number }>();
   /** How many runs have ended without a failure. */
@@ -26,7 +27,7 @@ export class SearchGaps {
 
   /** `dropped` says what the search has left out of its story. */
   constructor(dropped: readonly RunWarning[], assume: readonly string[] | undefined) {
-    this.#dropped = dropped;
+    this.#warnings = [...dropped];
     this.#assume = assume;
   }
 
@@ -43,12 +44,19 @@ export class SearchGaps {
     }
   }
 
+  /** Notes the story of a run that has passed although a server answered nobody again. Its clients may have given up. */
+  addSilence(workload: string, file: string): void {
+    const name = workload.split('/').at(-1);
+    const text = `${name} answered no client after the faults of ${file}, and no claim says whether it is stuck`;
+    this.#warnings.push({ name: 'silent-server', text });
+  }
+
   /** Why the search does not pass, if it has no finding. */
   get incomplete(): IncompleteRun | undefined {
     const ofRuns = [...this.#causes.values()].flatMap(({ first, runs }) =>
       first.filter(({ name }) => runs === this.#runs || !ofAllRuns.includes(name)),
     );
-    const warnings = [...this.#dropped, ...this.#warnOfNoVerdict()];
+    const warnings = [...this.#warnings, ...this.#warnOfNoVerdict()];
     return incompleteOf([...findIncompleteCauses({ warnings }), ...ofRuns], this.#assume);
   }
 

@@ -36,8 +36,6 @@ export class Search {
   readonly explorer: Explorer;
   readonly warnings = new SearchWarnings();
   runs = 0;
-  /** The story of the first run in which a server answered nobody again. */
-  silentFile: string | undefined;
   /** Which lines of its Node.js programs have run, once it is over. */
   lines: LineSummary | undefined;
   readonly #world: BaseStory;
@@ -75,7 +73,8 @@ export class Search {
         const keepWarned = this.runs++ === 0 ? undefined : () => keep('It has a new warning.');
         this.#gaps.add(trial);
         const isWarned = this.warnings.add(trial.warnings, keepWarned);
-        if (explorer.workloads?.reach.silent?.first === draft) this.silentFile = keep('A server answers nobody again.');
+        const silent = explorer.workloads?.reach.silent;
+        if (silent?.first === draft) this.#gaps.addSilence(silent.workload, keep('A server answers nobody again.'));
         else if (isKept && !isWarned) keep(describeNovelty(transitions, fresh));
         onTrial?.(trial, finding);
       },
@@ -119,6 +118,13 @@ export class Search {
   /** Why a search without findings does not pass. */
   get incomplete(): IncompleteRun | undefined {
     return this.explorer.findings.all.length > 0 ? undefined : this.#gaps.incomplete;
+  }
+
+  /** A sentence for each claim of the story that no run has checked. */
+  get ignoredClaims(): string[] {
+    return this.#world.leftOut.map(
+      (claim) => `Not checked, since the search has other faults than the story: ${claim}`,
+    );
   }
 
   /** What a search that has passed could not check. */

@@ -84,6 +84,7 @@ export function runOnce(
     const observer = combineObservers([...observers, ...fingerprints, ...(checker ? [checker] : [])]);
     const run =
       checkpoint?.continueWith(story, observer, options) ?? newRun(story, reporter, observer, definitions, options);
+    if (checkpoint !== undefined) run.context.assumptions.computations?.stop();
     if (skipsStep !== undefined) run.context.skipsStep = skipsStep;
     else delete run.context.skipsStep;
     if (steer !== undefined && checkpoint === undefined) run.begin();

@@ -96,7 +96,7 @@ function reportExcess(self: DriverSelf, { spec: { nodeName, attacher } }: Volume
     if (one.spec.nodeName === nodeName && one.spec.attacher === attacher && !isDeleting(one)) count += 1;
   const text =
     'a node got more disks than its limit, and all were attached; in a cloud, the surplus pods would not start';
-  if (count > limit) reportOmission(self, { name: 'disks', subject: 'disk-limits', text });
+  if (count > limit) reportOmission(self, { name: 'disks', subject: 'disk-limits', text, isMinor: true });
 }
 
 function volumeOf({ objects }: DriverCache, { spec }: VolumeAttachment): PersistentVolume | undefined {

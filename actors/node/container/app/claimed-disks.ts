@@ -39,7 +39,7 @@ export function addClaimedDisks(self: AppContainerSelf): void {
 function reportEndless(self: AppContainerSelf, { to }: ProgramWrite): void {
   const { name } = self.state.input.config;
   const text = `the container ${name} writes to ${to}, which is never full: its volume is not a disk of a CSI driver`;
-  reportOmission(self, { name: 'disks', subject: to, text });
+  reportOmission(self, { name: 'disks', subject: to, text, isMinor: true });
 }
 
 /** Asks for the size of each disk where it is not known, or where it matters before the next time. */

@@ -37,7 +37,7 @@ export function fillVolumes(self: AppContainerSelf, { body: { volumes } }: Volum
   state.fullVolumes = volumes && [...(state.fullVolumes ?? []), ...volumes];
   for (const { to } of programOf(config, workload).writes ?? []) {
     const text = `the container ${config.name} goes on writing to ${to}, since only programs with real files notice a filled volume`;
-    if (isFull(state, to)) reportOmission(self, { name: 'disks', subject: to, text });
+    if (isFull(state, to)) reportOmission(self, { name: 'disks', subject: to, text, isMinor: true });
   }
 }
 

@@ -35,7 +35,7 @@ export function countFile(self: AppContainerSelf, path: string, bytes: number): 
   if (state.dataFiles?.has(path)) return;
   if (placeOf(state.input.config, path) === undefined && !isInMemory(state.input.config, path)) {
     const text = `the large file ${path} of a command does not count against the size of its volume`;
-    if (!state.largeFiles?.has(path)) reportOmission(self, { name: 'disks', subject: path, text });
+    if (!state.largeFiles?.has(path)) reportOmission(self, { name: 'disks', subject: path, text, isMinor: true });
   }
   state.largeFiles ??= new Map();
   state.largeFiles.set(path, bytes);

@@ -20,11 +20,10 @@ export interface WorkloadReach {
   canLosePower: boolean;
 }
 
-/** The runs that have passed although a server answered nobody after their faults. */
-export interface SilentRuns {
+/** The first run that has passed although a server answered nobody after its faults. */
+export interface SilentRun {
   readonly workload: string;
   readonly first: ScheduleCandidate;
-  times: number;
 }
 
 /** A server is in steady use if it has answered this late in the run without faults, in ms after its start. */
@@ -39,7 +38,7 @@ export class SearchReach {
   readonly actions = new Set<string>();
   /** Whether a run fails if the user's servers do not serve again. Without servers there is nothing to check. */
   checksProgress = true;
-  silent: SilentRuns | undefined;
+  silent: SilentRun | undefined;
   readonly #aim: Aim;
   readonly #story: Story;
   #steady: readonly string[] = [];
@@ -93,10 +92,8 @@ export class SearchReach {
     const healedMs = Math.max(...schedule.map(endOf));
     const hasAnswered = (name: string) =>
       processes.some(({ workload, answeredMs = 0 }) => workload === name && answeredMs > healedMs);
-    const workload = this.silent?.workload ?? this.#steady.find((name) => !hasAnswered(name));
-    if (workload === undefined || hasAnswered(workload)) return;
-    this.silent ??= { workload, first: candidate, times: 0 };
-    this.silent.times++;
+    const workload = this.#steady.find((name) => !hasAnswered(name));
+    if (workload !== undefined) this.silent ??= { workload, first: candidate };
   }
 }
 

@@ -9,6 +9,8 @@ export interface ProgramTable {
   /** In the order in which they get an event. */
   readonly all: readonly BuiltInProgram[];
   readonly byName: ReadonlyMap<string, BuiltInProgram>;
+  /** Returns those of `all` that have a handler. */
+  readonly withHandler: (handler: keyof BuiltInProgram) => readonly BuiltInProgram[];
   /** The one that gets each request first. */
   readonly front: BuiltInProgram;
   /** Returns the program of an executable: a user's, or one that is loaded when it is first needed. */
@@ -27,7 +29,15 @@ export interface Kernel {
 export function makeProgramTable(all: readonly BuiltInProgram[], loadOther?: ProgramTable['load']): ProgramTable {
   const front = all.find(({ onRequest }) => onRequest !== undefined) as BuiltInProgram;
   const byName = new Map(all.map((program) => [program.name, program]));
-  return { all, byName, front, load: (name) => (byName.get(name)?.isLoaded ? byName.get(name) : loadOther?.(name)) };
+  const byHandler = new Map<keyof BuiltInProgram, readonly BuiltInProgram[]>();
+  const findWith = (handler: keyof BuiltInProgram) => all.filter((program) => program[handler] !== undefined);
+  return {
+    all,
+    byName,
+    withHandler: (handler) => byHandler.getOrInsertComputed(handler, findWith),
+    front,
+    load: (name) => (byName.get(name)?.isLoaded ? byName.get(name) : loadOther?.(name)),
+  };
 }
 
 const none: readonly BuiltInProgram[] = [];
@@ -36,11 +46,12 @@ const none: readonly BuiltInProgram[] = [];
 export function runningWith(kernel: Kernel, handler: keyof BuiltInProgram): readonly BuiltInProgram[] {
   const states = kernel.self.state.programs;
   if (states === undefined) return none;
-  const { executables } = kernel.self.state;
-  let { all } = kernel.programs;
-  if (executables !== undefined)
-    all = [...all, ...[...executables.keys()].map((program) => ownerOf(kernel, { program }))];
-  return all.filter((program) => states[program.name] !== undefined && program[handler] !== undefined);
+  const running = kernel.programs.withHandler(handler).filter(({ name }) => states[name] !== undefined);
+  for (const name of kernel.self.state.executables?.keys() ?? []) {
+    const program = ownerOf(kernel, { program: name });
+    if (states[program.name] !== undefined && program[handler] !== undefined) running.push(program);
+  }
+  return running;
 }
 
 type HandlerName = {
@@ -68,12 +79,7 @@ export function tellRunning<Name extends HandlerName>(kernel: Kernel, name: Name
 
 /** Calls a handler of all programs that have it. */
 export function tellAll<Name extends HandlerName>(kernel: Kernel, name: Name, ...args: Arguments<Name>): void {
-  callEach(
-    kernel,
-    kernel.programs.all.filter((program) => program[name] !== undefined),
-    name,
-    args,
-  );
+  callEach(kernel, kernel.programs.withHandler(name), name, args);
 }
 
 /** Hands a message to the programs that have a handler for its type. */

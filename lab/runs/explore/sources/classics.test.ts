@@ -61,12 +61,12 @@ test('it begins with the classics, just after a reply', () => {
   expect(new Set(runs.map(([first]) => first?.atMs))).toEqual(new Set([9000.001]));
   expect(runs.map((lines) => lines.map(({ text }) => text.replace(/ for \S+$/, '')).join('; '))).toMatchInlineSnapshot(`
     [
-      "cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
+      "cut the power of n1 (db-1); cut the power of n0 (db-0), n2 (db-2)",
       "kill db-1, db-0, db-2",
       "cut the power of n1 (db-1); cut the power of n0 (db-0); cut the power of n2 (db-2)",
-      "slow each sync to 500ms on n1 (db-1), n0 (db-0), n2 (db-2); cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
-      "fail each sync on n1 (db-1), n0 (db-0), n2 (db-2); cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
-      "kill db-1, db-0, db-2; cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
+      "slow each sync to 500ms on n1 (db-1), n0 (db-0), n2 (db-2); cut the power of n1 (db-1); cut the power of n0 (db-0), n2 (db-2)",
+      "fail each sync on n1 (db-1), n0 (db-0), n2 (db-2); cut the power of n1 (db-1); cut the power of n0 (db-0), n2 (db-2)",
+      "kill db-1, db-0, db-2; cut the power of n1 (db-1); cut the power of n0 (db-0), n2 (db-2)",
       "cut the network between db-1 and db-0, db-2; cut the network between db-0 and db-1, db-2; cut the network between db-2 and db-0, db-1",
       "pause db-1; pause db-0; pause db-2",
       "split the reads of db-1, db-0, db-2",
@@ -74,8 +74,8 @@ test('it begins with the classics, just after a reply', () => {
       "kill db-1; kill db-0; kill db-2 right after 1 more file call; cut the network of db-0; cut the power of n2 (db-2); cut the network of db-1",
       "cut the power of n1 (db-1); cut the power of n0 (db-0); cut the power of n2 (db-2); cut the network of db-0; cut the power of n2 (db-2); cut the network of db-1",
       "cut the network of db-0; cut the power of n1 (db-1); cut the network of db-2",
-      "fill the volumes of db-1, db-0, db-2; cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
-      "fail each sync on n1 (db-1), n0 (db-0), n2 (db-2); cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
+      "fill the volumes of db-1, db-0, db-2; cut the power of n1 (db-1); cut the power of n0 (db-0), n2 (db-2)",
+      "fail each sync on n1 (db-1), n0 (db-0), n2 (db-2); cut the power of n1 (db-1); cut the power of n0 (db-0), n2 (db-2)",
     ]
   `);
 });

@@ -207,9 +207,9 @@ function drawTogether(
   const together = { ...targets, lengthMs, diskFaultMs: diskFaultMs - random.below(500) };
   const [, name, fallback] = faults[fault];
   // The one that has just answered returns last, so that a majority has to go on from what it has stored itself.
-  const isLate = (one: UserProcess) => one === first && chosen.length > 2 && targets.links.has(linkOf(one, one));
+  const restartsGroup = !lastingFaults.includes(fault) && chosen.length > 2 && targets.links.has(linkOf(first, first));
   const drawOne = (one: UserProcess) => {
-    const own = isLate(one) ? { ...together, lengthMs: lengthMs + usualTimerMs } : together;
+    const own = restartsGroup && one === first ? { ...together, lengthMs: lengthMs + usualTimerMs } : together;
     return drawNamedFault(own, name, one) ?? (fallback && drawNamedFault(own, fallback, one));
   };
   const drawn = hit.map(drawOne);

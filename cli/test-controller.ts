@@ -26,7 +26,7 @@ export const command = defineCommand({
   troupe test controller ./manager --workload resize.yaml --plan 'crash:delete statefulsets/web'
   troupe test controller --workload resize.yaml --attach 'docker restart --time 0 manager'
 
-For a tutorial, see docs/reference/controller-tests.md.
+For an example, see docs/reference/controller-tests.md.
 `,
   args: testControllerArgs,
   async run({ args, rawArgs }) {

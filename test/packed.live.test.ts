@@ -218,6 +218,20 @@ test('the actor of the tutorial and its tests compile and pass', () => {
   expect(status, printed).toBe(0);
 });
 
+test('the add-ons and programs of the reference compile', () => {
+  const files = ['addons', 'invariants', 'simulated-programs'].flatMap((page) =>
+    blocksOf('ts', `reference/${page}.md`)
+      .filter((block) => block.startsWith('import '))
+      .map((block, i) => {
+        writeFileSync(join(folder, `${page}-${i}.ts`), block);
+        return `${page}-${i}.ts`;
+      }),
+  );
+  expect(files.length).toBeGreaterThan(3);
+  const options = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2025', '--types', 'node'];
+  expect(run(program('tsc'), ...options, ...files)).toEqual({ status: 0, printed: '' });
+});
+
 test('the examples compile against the installed types, and run from the installed package', () => {
   const examples = join('node_modules', 'troupe', 'examples');
   cpSync(join(folder, examples), join(folder, 'examples'), { recursive: true });

@@ -105,7 +105,14 @@ const textBlock = (text: string) => `\`\`\`text\n${text}\n\`\`\``;
 
 const linkTo = (text: string, heading = text) => `[${text}](#${heading.toLowerCase().replaceAll(' ', '-')})`;
 const listOf = (items: readonly string[]) => new Intl.ListFormat('en').format(items);
-const examplesOf = ({ command }: FoundCommand) => command.examples.replace(/^([A-Z]+)\n\n/gm, '$1\n').trimEnd();
+/** Returns the end of a command's help, such as its formats, without the examples. */
+const notesOf = ({ command }: FoundCommand) =>
+  command.examples
+    .replace(/^([A-Z]+)\n\n/gm, '$1\n')
+    .split(/^(?=[A-Z]+$)/m)
+    .filter((section) => !section.startsWith('EXAMPLES'))
+    .join('')
+    .trim();
 
 /** Returns the sets of which a command has every option, most of them with the same meaning. */
 function sharedBy(found: FoundCommand): HelpSection[] {
@@ -182,8 +189,8 @@ function describeGroup(found: FoundCommand): string[] {
 
 function describeCommand(found: FoundCommand): string[] {
   const { path, command } = found;
-  const examples = examplesOf(found);
-  const hasOwnExamples = examples !== '' && all.find((other) => examplesOf(other) === examples) === found;
+  const notes = notesOf(found);
+  const hasOwnNotes = notes !== '' && all.find((other) => notesOf(other) === notes) === found;
   // The top of the page gives this exit code.
   const description = markdown(command.description.replace(/, 2 bad usage(?=\.|, 130)/, ''));
   const wrapped = `troupe ${wrappedCommands[path]}`;
@@ -191,14 +198,14 @@ function describeCommand(found: FoundCommand): string[] {
     `${path.includes(' ') ? '###' : '##'} troupe ${path}`,
     `\`${usageOf(found)}\`: ${path in wrappedCommands ? description.replace(wrapped, linkTo(wrapped)) : description}`,
     ...('table' in command ? describeGroup(found) : describeOptions(found)),
-    ...(hasOwnExamples ? [textBlock(examples)] : []),
+    ...(hasOwnNotes ? [textBlock(notes)] : []),
   ];
 }
 
 test('the reference of commands is up to date', async () => {
   const page = [
     '# Commands',
-    'This page is generated from the commands by `npm run update`. `troupe help COMMAND` prints all options of one command in one place. Every command exits with 2 on bad usage. Arguments that the commands of a group share, such as `TRACE` and `WHOM`, are explained with the group.',
+    'This page is generated from the commands by `npm run update`. `troupe help COMMAND` prints all options of one command in one place, with examples. Every command exits with 2 on bad usage. Arguments that the commands of a group share, such as `TRACE` and `WHOM`, are explained with the group.',
     textBlock(helpOf(root)),
     ...all.flatMap(describeCommand),
     '## Shared options',

@@ -24,6 +24,15 @@ test('docs/README.md lists every page for the navigation, apart from the single 
   );
 });
 
+test('the path of a newcomer and the whole manual stay short enough to read', () => {
+  const wordsOf = (pattern: RegExp) =>
+    readPages()
+      .filter(({ path }) => pattern.test(path))
+      .reduce((sum, { text }) => sum + text.trim().split(/\s+/).length, 0);
+  expect(wordsOf(/^(README|docs\/(README|glossary|start|guides|concepts))/)).toBeLessThanOrEqual(13_000);
+  expect(wordsOf(/^(README|docs\/)/)).toBeLessThan(160_000);
+});
+
 test('a missing file or heading is a dead link, and what looks like a link or a heading in code is not', () => {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-manual-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -16,7 +16,7 @@ export const nodeArgs = {
 /** Where the data is kept. */
 export const storageArgs = {
   'data-dir': option('DIR', 'Keeps the data of etcd and of volumes in this folder'),
-  'accept-data-loss': flag('Starts even if part of the data in --data-dir is missing'),
+  'accept-data-loss': flag('Starts even if data of etcd or files of volumes are missing'),
 };
 
 /** How clients reach the API server. */

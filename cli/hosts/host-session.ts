@@ -273,10 +273,11 @@ export class HostSession extends LiveSession<HostOptions> {
     volumes: HostVolumes,
   ): Promise<Membership> {
     const { cluster, host, newCluster, roles, nodes, isNodeCountDefault, takeOver, releasesAtEnd } = this.options;
-    const { firstNodes, admittedAs, hostCount, parent } = this.options;
+    const { firstNodes, admittedAs, hostCount, parent, acceptsLoss } = this.options;
     const data = folder?.memberData() ?? {};
-    const heldVolumes = volumes.heldAddresses();
     const saved = folder?.readDocument();
+    const lacksFolder = saved === undefined && !releasesAtEnd;
+    const files = { data, heldVolumes: volumes.heldAddresses(), lacksFolder, acceptsLoss };
     const asksForNodes = this.server !== undefined || (admittedAs !== undefined && admittedAs !== 'addon');
     const wantsNoNodes = nodes.length === 0 && isNodeCountDefault === false;
     // The NATS of a restored cluster is empty at its first start, which is no loss.
@@ -286,7 +287,7 @@ export class HostSession extends LiveSession<HostOptions> {
       host,
       code: currentCode(version()),
       addons: this.options.modules,
-      request: { roles, nodes, firstNodes, isNodeCountDefault, takeOver, hostCount, parent, data, heldVolumes },
+      request: { roles, nodes, firstNodes, isNodeCountDefault, takeOver, hostCount, parent, ...files },
       warn: this.output.warn,
       ...(newCluster !== undefined && { initialCluster: newCluster }),
       ...(folder !== undefined && { copy: folder }),

@@ -12,6 +12,7 @@ import {
   releaseHost,
   resumeHost,
   startMember,
+  updateEntry,
 } from './claims.ts';
 import { type ClusterDocument, describeNodes, describeRoles, nodesOfHost, specOf } from './cluster-document.ts';
 import { parseRoles, replicasOf } from './role-claims.ts';
@@ -373,4 +374,22 @@ test('a host that returns without a number of nodes keeps those that it had', as
   expect(countAfter({ count: 5, capacity: { cpu: '8' } }, byDefault())).toBe(5);
   expect(countAfter({ zones: ['a'] }, byDefault({ zones: ['a'] }))).toBe(1);
   expect((await refusalOf(() => countAfter({}, byDefault({ zones: ['a'] })))).code).toBe('differs');
+});
+
+describe('the files in the volumes of a host', () => {
+  const joined = withJoinedHost(emptyDocument, 'a', joinRequest('', 2));
+  const filled = updateEntry(joined, 'a', 'a-id', { hasVolumes: true });
+  const holding = updateEntry(joined, 'a', 'a-id', { heldVolumes: ['c.node.node-9.runtime'] });
+
+  test.each<[string, ClusterDocument, string, Partial<JoinRequest>]>([
+    ['a take-over', filled, 'b', { takeOver: ['a'] }],
+    ['a take-over while it holds restored ones', holding, 'b', { takeOver: ['a'] }],
+    ['a return without its folder', filled, 'a', { lacksFolder: true }],
+  ])('are not lost in %s, unless that is accepted', async (_, document, host, more) => {
+    const refusal = await refusalOf(() => withJoinedHost(document, host, joinRequest('', 0, more)));
+    expect(refusal).toMatchObject({ subject: 'host a', fix: expect.stringContaining('--accept-data-loss') });
+    const accepted = joinRequest('', 0, { ...more, nodes: [], acceptsLoss: true });
+    expect(nodesOf(withJoinedHost(document, host, accepted), host)).toBe(nodesOf(joined, 'a'));
+    expect(() => withJoinedHost(joined, host, { ...accepted, acceptsLoss: false })).not.toThrow();
+  });
 });

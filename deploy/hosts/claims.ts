@@ -39,6 +39,10 @@ export interface JoinRequest {
   readonly data: MemberData;
   /** The restored files that its data folder holds for other hosts. */
   readonly heldVolumes?: readonly string[];
+  /** It keeps the files of volumes, but has no data folder from an earlier start. */
+  readonly lacksFolder?: boolean;
+  /** Nodes may start without the files in their volumes. */
+  readonly acceptsLoss?: boolean | undefined;
 }
 
 /**
@@ -83,7 +87,23 @@ export function addHost(
   const getsNothing = Object.values(entry.roles).flat().length + entry.nodes.length === 0;
   const refusal = before === undefined && request.roles.length > 0 && getsNothing && findNoFreeReplica(claimable);
   if (refusal) throw refusal;
+  checkVolumesAreKept(document, host, request);
   return withHost(claimable, host, entry);
+}
+
+/** Checks that a host gets no nodes whose files are in a folder that it does not have. @throws HostsError */
+function checkVolumesAreKept({ hosts }: ClusterDocument, host: string, request: JoinRequest): void {
+  if (request.acceptsLoss) return;
+  const accept = 'or, to start with empty volumes, add --accept-data-loss for this start';
+  const other = request.takeOver.find((name) => hosts[name]?.hasVolumes || hosts[name]?.heldVolumes?.length);
+  if (other !== undefined) {
+    const fix = `copy its data folder to this machine, and join with --name ${other} --data-dir DIR; ${accept}`;
+    throw new HostsError('no-data', `host ${other}`, 'has files in volumes, which a take-over does not move', fix);
+  }
+  if (request.lacksFolder && hosts[host]?.hasVolumes) {
+    const what = 'has files in volumes, but the data folder with them is not here';
+    throw new HostsError('no-data', `host ${host}`, what, `name that folder with --data-dir DIR; ${accept}`);
+  }
 }
 
 /** Returns what the further hosts of a request claim, given the document to which `addHost` has added its own. */

@@ -170,6 +170,8 @@ spec:
             - --name=$(POD_NAME)
             - --prefix=$(POD_NAME)-
             - --nodes=$(NODES_PER_HOST)
+            # The files in the volumes of its nodes end with this pod. To keep them, give it a claim and --data-dir.
+            - --accept-data-loss
             # Its records are in /tmp, so they outlast a restart of the container, but not of the pod.
             - --flight-recorder=10m
             - --metrics=0.0.0.0:9464

@@ -8,7 +8,7 @@ export type HostsErrorCode =
   | 'in-use'
   /** Another host has what was requested, or none of it is left. */
   | 'had'
-  /** A member of etcd was requested without its data. */
+  /** A member of etcd, or a node with volumes, was requested without its data. */
   | 'no-data'
   /** The request differs from the options that the host or the cluster was created with. */
   | 'differs'

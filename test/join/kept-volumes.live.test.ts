@@ -1,7 +1,7 @@
 /**
  * Goal: a host with only nodes loses no file of a volume, neither without `--data-dir` nor with `--release-on-exit`.
  *
- * Method: the built program on loopback. A pod writes to a folder of its node, whose host is then restarted.
+ * Method: the built program on loopback. A pod writes to a folder of its node, whose host is then restarted, and replaced.
  */
 
 import { describe, expect, test } from 'vitest';
@@ -31,7 +31,7 @@ describe.skipIf(!hasNatsServer)('a host with only nodes', () => {
     return eventually('its log', () => api.readNamespacedPodLog({ namespace, name }));
   }
 
-  test('keeps the files of volumes without --data-dir, and is not released while it has them', async () => {
+  test('keeps the files of volumes without --data-dir, and is not released or replaced while it has them', async () => {
     await startHost('a', `up --serve-nats 127.0.0.1:${await reservePort()} --nodes 0 --port 0`).until(/Ctrl-C/);
     const [line] = /^troupe .*/m.exec(await run('a', 'cluster token nodes')) ?? [];
     const first = start('n', `${line} --name n --nodes 1`);
@@ -46,6 +46,19 @@ describe.skipIf(!hasNatsServer)('a host with only nodes', () => {
     expect(await inPod('cat /notes/a')).toBe('kept\n');
     second.child.kill('SIGTERM');
     expect((await second.ended).text).toContain('host n is not released');
-    await run('a', 'cluster hosts --release n');
+
+    await run('a', 'cluster token --revoke n');
+    const [next] = /^troupe .*/m.exec(await run('a', 'cluster token nodes')) ?? [];
+    const refused = await start('m', `${next} --name m --take-over n`).ended;
+    expect(refused).toMatchObject({ code: 1, text: expect.stringContaining('has files in volumes') });
+    const third = start('m', `${next} --name m --take-over n --accept-data-loss`);
+    await third.until(/Ctrl-C/);
+    expect(await inPod('ls /notes; echo new > /notes/b; sync')).toBe('');
+    await third.until(/data in/);
+    third.child.kill('SIGTERM');
+    await third.ended;
+    const moved = await start('m', `${next} --name m --data-dir elsewhere`).ended;
+    expect(moved).toMatchObject({ code: 1, text: expect.stringContaining('has files in volumes') });
+    await run('a', 'cluster hosts --release m');
   });
 });

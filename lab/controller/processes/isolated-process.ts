@@ -1,10 +1,11 @@
 /**
- * Starts the process of a trial with a network of its own, where the system allows it. Then each copy of a controller can
- * listen on the same port, and none reaches anybody outside. Its processes are its own, too, and end with it.
+ * Starts the process of a trial with a network of its own. Then each copy of a controller can listen on the same port,
+ * and none reaches anybody outside. Its processes are its own, too, and end with it.
  */
 
 import { type ChildProcess, fork, spawn, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { InputError } from '../../../protocol/text/input-error.ts';
 
 /**
  * A folder as in a pod, with the account that a controller uses there. It lies on a file system of the process's own, and
@@ -49,6 +50,15 @@ function findOptions(isolation: Isolation): readonly string[] | undefined {
     known.set(isolation, all.find(works));
   }
   return known.get(isolation);
+}
+
+/** Refuses to run a controller on the network of this machine unasked. @throws InputError */
+export function checkIsolation(isolation: Isolation): void {
+  if (isolation !== 'network' || findOptions(isolation) !== undefined) return;
+  const what =
+    'cannot get a network of its own, since unshare or ip does not work here; it could reach real servers with the credentials of your shell';
+  const fix = 'add --host-network to accept that, or use Linux with iproute2 and the right to create namespaces';
+  throw new InputError([{ file: 'the controller', what, fix }]);
 }
 
 /** Returns whether this process has a network of its own. */

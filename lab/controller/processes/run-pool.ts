@@ -5,7 +5,7 @@ import { InputError } from '../../../protocol/text/input-error.ts';
 import type { PassedHandler } from '../play.ts';
 import type { RecordedRun } from '../recorded-run.ts';
 import type { ControllerTest, RunRequest } from './controller-test.ts';
-import { type Isolation, startTrialProcess } from './isolated-process.ts';
+import { checkIsolation, type Isolation, startTrialProcess } from './isolated-process.ts';
 import type { TrialMessage, TrialProgress, TrialReply } from './trial-process.ts';
 
 const module = new URL(import.meta.url.replace(/run-pool(?=\.\w+$)/, 'trial-process'));
@@ -20,8 +20,9 @@ export class RunPool {
   /** The largest share of its time in which the process of a run had to work. */
   busyShare = 0;
 
-  /** `isolation` is what each process has for itself, where the system allows it. */
+  /** `isolation` is what each process has for itself. @throws InputError if that is a network, and it cannot have one */
   constructor(isolation: Isolation) {
+    checkIsolation(isolation);
     this.#isolation = isolation;
   }
 

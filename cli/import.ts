@@ -25,10 +25,13 @@ import { printLine } from './shared/terminal.ts';
 import { addonArgs } from './trace/addons.ts';
 import { writeTraceStory } from './trace/import.ts';
 
+/** The exit code for a story that was written, but whose run is not like its source. */
+const differsCode = 3;
+
 /** The command. */
 export const command = defineCommand({
   description:
-    "Converts a real cluster, a trace, a recording or chaos experiments into a story. From the output of kubectl get, it takes the nodes and the load. From a Troupe trace, it takes the cluster, the writes of clients, the traffic and the faults, and checks the story against the trace. From another tool's recording, it takes the same changes to objects at the same times. From Chaos Mesh and Litmus, it takes the faults. Exit code: 0 done, 1 the input cannot be read, 2 bad usage.",
+    "Converts a real cluster, a trace, a recording or chaos experiments into a story. From the output of kubectl get, it takes the nodes and the load. From a Troupe trace, it takes the cluster, the writes of clients, the traffic and the faults, and checks the story against the trace. From another tool's recording, it takes the same changes to objects at the same times. From Chaos Mesh and Litmus, it takes the faults. Exit code: 0 done, 1 the input cannot be read, 2 bad usage, 3 the story is written, but runs differently.",
   examples: `EXAMPLES
 
   troupe import --context prod                       a running cluster, read with kubectl get
@@ -92,8 +95,9 @@ FORMATS
     const source = dump ? sourceOf(path, Buffer.alloc(0)) : await openSource(first);
     if (isTrace(source)) {
       checkTraceOptions(args, source, more);
-      for (const line of await writeTraceStory(first, story, rawArgs)) printLine(line);
-      return 0;
+      const { report, agrees } = await writeTraceStory(first, story, rawArgs);
+      for (const line of report) printLine(line);
+      return agrees ? 0 : differsCode;
     }
     if (args.addon !== undefined) throw new UsageError('--addon is only for traces', 'omit it');
     const nodes = { ...(args.nodes !== undefined && { count }), ...(capacity && { capacity }) };
@@ -121,9 +125,9 @@ FORMATS
       throw importError(path, `has nothing to import${leftOut.join('')}`, 'record again, including what is missing');
     }
     const written = await writeImport(imported, story);
-    const comparison = isCopy ? comparePods(story, Number(imported.peakPods)) : [];
+    const { rows: comparison = [], differs } = isCopy ? comparePods(story, Number(imported.peakPods)) : {};
     for (const line of importReport(recording, imported, written, { path, speed, comparison })) printLine(line);
-    return 0;
+    return differs ? differsCode : 0;
   },
 });
 

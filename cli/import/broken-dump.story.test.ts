@@ -54,9 +54,12 @@ const objects = [
   ...broken('odd', 'Pending', waiting('CreateContainerError', 'the name is reserved')),
 ];
 
+let importCode: number | undefined;
+
 async function troupe(...args: string[]): Promise<string> {
   output.out = '';
-  await runTroupe(args);
+  const code = await runTroupe(args);
+  if (args[0] === 'import') importCode = code;
   return output.out.replace(/\s+/g, ' ');
 }
 
@@ -71,6 +74,7 @@ beforeAll(() => writeFileSync(join(folder, 'dump.json'), printedList(objects)));
 
 test('the import names just the pod that it cannot reproduce, and quotes the dump', async () => {
   await importOnce();
+  expect(importCode).toBe(3);
   expect(report.match(/The dump has .*?\. /g)).toEqual([
     'The dump has shop/odd-5d8f6c9b7d-p0 as CreateContainerError in the container main ("the name is reserved"), and the run as ContainerCreating. ',
   ]);

@@ -262,7 +262,7 @@ test('a story that leaves out a fault does not agree, even where the fault did n
   run.record(at('harmless.troupe'));
   run.fault({ kind: 'lose', from: 'node.b-1.>', skip: 1000 }, 1_000);
   run.finish(1_000);
-  expect(await runTroupe(['import', at('harmless.troupe'), '-o', folder])).toBe(0);
+  expect(await runTroupe(['import', at('harmless.troupe'), '-o', folder])).toBe(3);
   expect(output.out).toContain('The story DIFFERS from the recording: it leaves out recorded faults');
 });
 

@@ -62,8 +62,12 @@ export function describeCaveats({ missing, story }: ImportedFile): string[] {
   return [...missing, ...story.caveats.map(({ kind, text }) => `${headings[kind]} ${text}`)];
 }
 
-/** Writes the story of a trace and plays it. Returns the lines of the report. @throws TraceError, InputError */
-export async function writeTraceStory(trace: string, file: string, rawArgs: readonly string[]): Promise<string[]> {
+/** Writes the story of a trace and plays it. Returns the report, and whether they agree. @throws TraceError, InputError */
+export async function writeTraceStory(
+  trace: string,
+  file: string,
+  rawArgs: readonly string[],
+): Promise<{ report: string[]; agrees: boolean }> {
   tuneV8();
   const imported = importTraceFile(trace, file, rawArgs);
   const { script, lines, faults } = imported.story;
@@ -73,7 +77,7 @@ export async function writeTraceStory(trace: string, file: string, rawArgs: read
   const calm = faults.length > 0 ? imported.story.without(faults) : undefined;
   const control = !isFailing || calm === undefined ? undefined : !hasFailed(playImported(calm).outcome);
   const story = shellQuote(file);
-  return [
+  const report = [
     ...contentRows(imported).map(([heading, text]) => `${heading.padEnd(10)}${text}`),
     '',
     ...comparisonTable(['RECORDED', 'STORY'], comparisons, [imported.story.omitsFaults ? '' : 'agrees', 'DIFFERS']),
@@ -85,6 +89,7 @@ export async function writeTraceStory(trace: string, file: string, rawArgs: read
     `run it: troupe run ${story}`,
     ...(isFailing ? [`find what mattered: troupe lab shrink ${story}`] : []),
   ];
+  return { report, agrees: isInAgreement(imported, comparisons, played) };
 }
 
 function contentRows({ incident, story, missing }: ImportedFile): [string, string][] {

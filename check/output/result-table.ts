@@ -38,6 +38,19 @@ export function costOf({ scenario, loss, isLasting }: ScenarioResult, isShort = 
   return scenario === 'data' ? 'data lost' : '';
 }
 
+/** Returns the results for the JSON. One whose `loss` is 0 only because its first seconds do not count says so, as its cell does. */
+export function resultsForJson(report: ComparedReport): (ScenarioResult & { recoversWithinSeconds?: number })[] {
+  const { scenarios, matrix } = matrixOf(report);
+  const recovering = new Set(
+    matrix.flatMap(({ workload, cells }) =>
+      scenarios.flatMap(({ name }, i) => (cells[i] === recovers ? `${name}/${workload}` : [])),
+    ),
+  );
+  return report.results.map((one) =>
+    recovering.has(one.key) ? { ...one, recoversWithinSeconds: noticedMs / 1000 } : one,
+  );
+}
+
 /** The rows of several targets are named as their keys are: `web in prod/eu`. */
 export function matrixOf({ results, findings, questions, rehearsal }: ComparedReport): ResultTable {
   const reported = new Map(largestFirst([...findings, ...questions]).map((one) => [one.key, one]));

@@ -5,6 +5,7 @@ import { listChanges } from '../../check/edit/fix-text.ts';
 import { annotationsOf, summaryOf } from '../../check/output/github.ts';
 import { checkJunitOf } from '../../check/output/junit.ts';
 import { printParagraph, printYaml } from '../../check/output/paragraphs.ts';
+import { resultsForJson } from '../../check/output/result-table.ts';
 import { sarifOf } from '../../check/output/sarif.ts';
 import { describeConclusion, describeRemains } from '../../check/output/sentences.ts';
 import { printCheckReport } from '../../check/output/terminal.ts';
@@ -132,6 +133,7 @@ function jsonOf(report: ComparedReport, effects?: CheckEffects): object {
     first: leadingFindings(report)[0]?.key,
     ...report,
     leftOut: report.leftOut?.map(({ story, ...rest }) => rest),
+    results: resultsForJson(report),
     findings: findings.map(findingOf),
     questions: questions.map(findingOf),
     obstacles: obstacles.map((one, i) => ({ ...one, story: effects?.stories.get(`obstacle/${i + 1}`) })),

@@ -50,6 +50,16 @@ const others = new Set(
   view`.split(/\s+/),
 );
 
+/** Those of the others that leave the answers to pods as they are. */
+const harmless = new Set(
+  'chaos dnstap geoip grpc_server https https3 multisocket on quic sign tls transfer'.split(' '),
+);
+
+/** Returns whether a plugin that is not simulated can change the answers of the real server. */
+export function changesAnswers(plugin: string): boolean {
+  return !harmless.has(plugin);
+}
+
 /** Parses a Corefile. @throws CorefileError with CoreDNS's own message */
 export function parseCorefile(text: string, path = 'Corefile'): CoreDnsConfig {
   const blocks = parseBlocks(text, path);

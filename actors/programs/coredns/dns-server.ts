@@ -6,6 +6,7 @@
  * knows no names.
  */
 
+import { reportOmission } from '../../../protocol/assumptions.ts';
 import type { InformerChanged } from '../../../protocol/messages/informer.ts';
 import type { Lookup, NameResolve } from '../../../protocol/messages/network.ts';
 import type { EndpointSlice, Service } from '../../../protocol/objects.ts';
@@ -17,7 +18,7 @@ import { type BuiltInProcess, defineBuiltIn } from '../built-in-program.ts';
 import { userOf, variablesOf } from '../pod-access.ts';
 import type { ApiReply } from '../program.ts';
 import { respondAsDescribed } from '../workload/described-response.ts';
-import { type CoreDnsConfig, CorefileError, parseCorefile } from './corefile.ts';
+import { type CoreDnsConfig, CorefileError, changesAnswers, parseCorefile } from './corefile.ts';
 import { type DnsServerState, dnsBytes, isUnready, type OpenLookup } from './dns-state.ts';
 
 const services = 'services';
@@ -93,7 +94,10 @@ function readConfig(process: DnsProcess): CoreDnsConfig | undefined {
   const text = process.readFile(path) ?? '';
   try {
     const config = parseCorefile(text, path);
-    for (const name of config.ignored) process.log(`[WARNING] plugin/${name}: has no effect in this simulation`);
+    for (const name of config.ignored) {
+      process.log(`[WARNING] plugin/${name}: has no effect in this simulation`);
+      reportOmission(process.actor, { name: 'dns', subject: name, text: `the CoreDNS plugin ${name} has no effect` });
+    }
     return config;
   } catch (error) {
     if (!(error instanceof CorefileError)) throw error;
@@ -149,11 +153,22 @@ function handleLookup(process: DnsProcess, lookup: Lookup): void {
   const queries = lookup.body.types ?? 2;
   dns.open += queries;
   if (process.enforceMemoryLimit()) return;
+  reportIgnoredPlugins(process);
   const { cpuMsPerQuery = queryCpuMs } = process.workload.dnsServer ?? {};
   const prepared = prepareReply(dns, rulesOf(process, dns), lookup.body, process.monotonic());
   const note: OpenLookup = { lookup, reply: prepared.reply, queries, forwarded: prepared.forwarded };
   process.compute(prepared.queries * cpuMsPerQuery, note, prepared.waitMs);
   process.updateMemory();
+}
+
+/** Reports, at the first look-up, the plugins with which the real server may answer differently. */
+function reportIgnoredPlugins({ actor, state }: DnsProcess): void {
+  if (state.hasReportedPlugins) return;
+  for (const name of state.config.ignored.filter(changesAnswers)) {
+    const text = `CoreDNS has answered look-ups without its plugin ${name}, which can change the answers`;
+    reportOmission(actor, { name: 'programs', subject: name, text });
+    state.hasReportedPlugins = true;
+  }
 }
 
 function rulesOf(process: DnsProcess, { config, readMs = 0 }: DnsServerState): DnsRules {
@@ -193,4 +208,5 @@ function reloadConfig(process: DnsProcess): void {
   if (config === undefined) return;
   process.log('[INFO] Reloading complete');
   process.state.config = config;
+  process.state.hasReportedPlugins &&= false;
 }

@@ -15,6 +15,8 @@ export interface DnsServerState extends DnsKnowledge {
   open: number;
   /** When the API has last answered, in ms on the monotonic clock. */
   readMs?: number;
+  /** Whether it has reported that it answers without some plugins of its configuration. */
+  hasReportedPlugins?: boolean;
 }
 
 /** A look-up that the processor works for. */

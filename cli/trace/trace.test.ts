@@ -101,6 +101,15 @@ describe('troupe trace', () => {
     expect(output.err).toContain('damaged: block 2');
   });
 
+  test.each(['info', 'cat', 'logs'])('%s exits with 1 for a trace that only lacks its end', async (name) => {
+    const bytes = readFileSync(path);
+    const cut = join(folder, 'cut.troupe');
+    writeFileSync(cut, bytes.subarray(0, bytes.lastIndexOf('TRPB')));
+    expect(await runTroupe(['trace', name, path])).toBe(0);
+    expect(await runTroupe(['trace', name, cut])).toBe(1);
+    expect(output.out + output.err).toContain('has no end');
+  });
+
   test('refuses a file that is no trace with a fix', async () => {
     const other = join(folder, 'pod.yaml');
     writeFileSync(other, 'kind: Pod\n'.repeat(20));

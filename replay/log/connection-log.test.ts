@@ -1,8 +1,9 @@
 /** The beginnings and ends of connections, and the calls that they interrupt. */
 
 import { expect, test } from 'vitest';
+import { ConnectionLog } from './connection-log.ts';
 import { describeEntry } from './entry-words.ts';
-import { ConnectionRecords } from './testing/conversations.ts';
+import { addresses, ConnectionRecords } from './testing/conversations.ts';
 
 const request = (path: string) => ({ kind: 'request', method: 'GET', path, host: '', bytes: 0 }) as const;
 const response = (status: number) => ({ kind: 'response', status, bytes: 0 }) as const;
@@ -49,4 +50,19 @@ test('what is under way when the records end has not failed', () => {
   expect(linesOf(new ConnectionRecords().pass('client', opening), 1)).toEqual([]);
   const asking = new ConnectionRecords().open().pass('client', request('/'));
   expect(linesOf(asking, 1)).toEqual([opened, 'api → db  GET / → answer unknown']);
+});
+
+test.each([
+  ['c.node.a.pod.1.container.api', true],
+  ['c.host.laptop.forward', true],
+  ['c.client.shoppers', true],
+  ['c.actor.tester', true],
+  ['c.node.a.kubelet', false],
+  ['c.node.client.kubelet', false],
+  ['c.apiserver.0', false],
+])('the connections of %s are those of a user: %s', (address, isUser) => {
+  const records = JSON.stringify(new ConnectionRecords().open().records).replaceAll(addresses.client, address);
+  const log = new ConnectionLog();
+  for (const [order, record] of JSON.parse(records).entries()) log.handleRecord(record, record.atMs, order);
+  expect(log.connections.size).toBe(Number(isUser));
 });

@@ -5,6 +5,7 @@ import { refuseExtra } from '../shared/arguments.ts';
 import { defineCommand, flag, option, positional } from '../shared/cli-command.ts';
 import { printNote } from '../shared/terminal.ts';
 import { printComparison } from './diff/print-comparison.ts';
+import { secretsArgs } from './secrets.ts';
 import { parseDurationOption } from './units.ts';
 
 const exitCodes = { SAME: 0, DIFFERENT: 1, INCOMPLETE: 2 } as const;
@@ -23,6 +24,7 @@ export const command = defineCommand({
     a: positional('A trace of level messages or full'),
     b: positional('The other trace'),
     until: option('TIME', 'Only up to this time into the trace, such as 90s or 2m'),
+    ...secretsArgs,
     json: flag('Prints the whole comparison as one JSON object'),
   },
   run({ args }) {
@@ -30,7 +32,7 @@ export const command = defineCommand({
     refuseExtra(args._, 2);
     const toMs = args.until === undefined ? undefined : parseDurationOption('until', args.until);
     try {
-      return exitCodes[printComparison([a, b], { names: ['a', 'b'], toMs, isJson: args.json === true })];
+      return exitCodes[printComparison([a, b], { names: ['a', 'b'], toMs, isJson: args.json === true, secrets: args })];
     } catch (error) {
       // Not exit code 1: a script that asks whether two runs differ would take it for "yes".
       if (!(error instanceof TraceError)) throw error;

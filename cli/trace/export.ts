@@ -12,13 +12,14 @@ import { ExportError, type ExportFormat } from '../../replay/export/format.ts';
 import { notesOnAddons } from '../../replay/rerun/recorded-addons.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { badValue, UsageError } from '../shared/arguments.ts';
-import { defineCommand, flag, option, outputFile } from '../shared/cli-command.ts';
+import { defineCommand, option, outputFile } from '../shared/cli-command.ts';
 import { prepareHeapForReruns } from '../shared/larger-heap.ts';
 import { traceArg } from '../shared/recording.ts';
 import { printFileText, printNote } from '../shared/terminal.ts';
 import { addonArgs, supplyAddons } from './addons.ts';
 import { missingLines } from './damage.ts';
 import { originOf, type PlayedTrace, playOtherRun } from './played-trace.ts';
+import { secretsArgs } from './secrets.ts';
 import { parseCauseId, parseRecordQuery, type SelectionArgs, selectionArgs } from './selection.ts';
 
 /** All formats with what is said of each. */
@@ -54,7 +55,7 @@ ${names.map((name) => `  ${name.padEnd(widest)}  ${formats[name].about}`).join('
       option('FILE', 'The file to write (default, or with -: standard output)', { alias: 'o' }),
       outputKinds.export,
     ),
-    'show-secrets': flag('Keeps the values of Secrets, which are masked by default'),
+    ...secretsArgs,
     ...addonArgs,
     ...selectionArgs,
   },

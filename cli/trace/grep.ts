@@ -38,7 +38,7 @@ export const command = defineCommand({
     pattern: positional('A JavaScript regular expression'),
     trace: traceArg,
     ...searchArgs,
-    ...under('search', { logs: flag('Searches only the lines of troupe trace logs, in which Secrets are masked') }),
+    ...under('search', { logs: flag('Searches only the lines of troupe trace logs') }),
     ...selectionArgs,
     ...listingArgs,
   },

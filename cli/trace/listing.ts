@@ -24,6 +24,7 @@ import { ListingOutput, plainText } from './listing-output.ts';
 import { searchedLog, shortText } from './logs/searched-log.ts';
 import { recordData } from './record-line.ts';
 import { type Search, SearchView } from './search.ts';
+import { secretsArgs, TraceMask } from './secrets.ts';
 import { parseCauseId, parseRecordQuery, parseSubject, type SelectionArgs, type TraceBase } from './selection.ts';
 import { shortValue } from './short-value.ts';
 import { followedSource, type RecordSource } from './source.ts';
@@ -38,6 +39,7 @@ export const listingArgs = under('output', {
   columns: flag('Prints a sequence diagram, with a column for each component'),
   column: option('COLUMN', 'A column: NAME=PATTERN, or the name of one that --columns shows; may be repeated'),
   body: flag('Prints the whole body of each message as JSON'),
+  ...secretsArgs,
   json: jsonLines,
   follow: flag('Prints new records as they arrive, until the trace ends or Ctrl-C', { alias: 'f' }),
 });
@@ -112,8 +114,10 @@ async function printListing(
   const grep = search && new SearchView(search, searched, view, () => paper.print([['dim', '--']]));
   const shown: ListingView = grep ?? view;
   const query = parseRecordQuery(args, request.rawArgs, base);
-  const log = reader && request.logs && searchedLog(reader, query, request.logs);
-  const records = request.logs === 'only' ? [] : selectEntries(path, source, base, request, consequences, reader);
+  const log = reader && request.logs && searchedLog(reader, query, request.logs, args['show-secrets'] === true);
+  const mask = new TraceMask(args, reader === undefined ? [] : [path], query.toMs);
+  const records =
+    request.logs === 'only' ? [] : selectEntries(path, source, { ...base, mask }, request, consequences, reader);
   let isEmpty = true;
   for await (const entries of log?.mergeWith(records) ?? records) {
     isEmpty &&= entries.length === 0;
@@ -147,19 +151,20 @@ function recordBody(record: TraceRecord, isAll: boolean): unknown {
   return (isAll ? undefined : messageOf(record)?.body) ?? recordData(record);
 }
 
-/** Yields the entries of the selected records, block by block. */
+/** Yields the masked entries of the selected records, block by block. */
 async function* selectEntries(
   path: string,
   source: RecordSource,
-  base: TraceBase,
+  { mask, ...base }: TraceBase & { readonly mask: TraceMask },
   { args, rawArgs }: ListingRequest,
   consequences?: CausedEvents,
   reader?: TraceReader,
 ) {
   const filter = new RecordFilter(parseRecordQuery(args, rawArgs, base));
+  const hide = (entry: ListingEntry) => ({ ...entry, record: mask.hide(entry.record) });
   if (args.why !== undefined && reader !== undefined) {
     const steps = causeEntries(reader, parseCauseId('why', args.why, base));
-    yield steps.filter(({ record }) => filter.accepts(record));
+    yield steps.filter(({ record }) => filter.accepts(record)).map(hide);
     return;
   }
   const isMeant = (record: TraceRecord) =>
@@ -172,11 +177,14 @@ async function* selectEntries(
   });
   // The consequences of a message can be anywhere in the trace, so all blocks are read.
   for await (const records of source.batches(consequences === undefined ? filter.range : {})) {
-    if (reader === undefined) for (const record of records) base.names.addFrom(record);
-    yield records.flatMap((record) => (isMeant(record) && entries.entryOf(record)) || []);
+    for (const record of reader === undefined ? records : []) {
+      base.names.addFrom(record);
+      mask.handleRecord(record);
+    }
+    yield records.flatMap((record) => (isMeant(record) && entries.entryOf(record)) || []).map(hide);
   }
   if (consequences?.isEmpty) throw unknownCauseError(path, consequences.root);
-  yield entries.undelivered();
+  yield entries.undelivered().map(hide);
 }
 
 /** Returns the causes of a message step by step, and the message itself. */

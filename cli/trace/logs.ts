@@ -12,6 +12,7 @@ import { missingLines } from './damage.ts';
 import { ListingOutput } from './listing-output.ts';
 import { addressesOf, NamedLog, styledAs } from './logs/named-log.ts';
 import { formatRecordTime } from './record-line.ts';
+import { secretsArgs } from './secrets.ts';
 import { parseMoment, selectionArgs } from './selection.ts';
 
 /** The command. */
@@ -35,7 +36,7 @@ export const command = defineCommand({
     until: selectionArgs.until,
     'no-calls': flag('Leaves out calls and connections'),
     uncut: flag('Prints long values whole'),
-    'show-secrets': flag('Keeps the values of Secrets, which are masked by default'),
+    ...secretsArgs,
     json: jsonLines,
   },
   async run({ args }) {

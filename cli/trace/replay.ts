@@ -21,6 +21,7 @@ import { addonArgs, supplyAddons } from './addons.ts';
 import { missingLinesUntil } from './damage.ts';
 import { printField } from './field-lines.ts';
 import { formatRecordLine } from './record-line.ts';
+import { type SecretsArgs, secretsArgs, TraceMask } from './secrets.ts';
 import { parseSubject } from './selection.ts';
 import { parseDurationOption } from './units.ts';
 
@@ -40,6 +41,7 @@ export const command = defineCommand({
     actor: option('ACTOR', 'Only actors with these words in their address, or of this subject or pod/NAME'),
     continue: flag('Continues after a difference, and lists all differences'),
     until: option('TIME', 'Only up to this time into the trace, such as 90s or 2m'),
+    ...secretsArgs,
     ...addonArgs,
   },
   run({ args, rawArgs }) {
@@ -50,7 +52,7 @@ export const command = defineCommand({
   },
 });
 
-interface ReplayArgs {
+interface ReplayArgs extends SecretsArgs {
   readonly actor?: string | undefined;
   readonly continue?: boolean | undefined;
   readonly until?: string | undefined;
@@ -84,7 +86,8 @@ function replayActors(reader: TraceReader, header: TraceHeader, args: ReplayArgs
     if (!(error instanceof DifferenceFound)) throw error;
   }
   const players = [...traceReplay.replayers.values()];
-  for (const difference of differences) for (const line of printDifference(difference, beginMs)) printLine(line);
+  const mask = new TraceMask(args, [reader.path]);
+  for (const difference of differences) for (const line of printDifference(difference, beginMs, mask)) printLine(line);
   for (const line of formatColumns([['KIND', 'ACTORS', 'INPUTS', 'SAME OUTPUTS'], ...replayRows(players)]))
     printLine(line);
   for (const line of missing) printLine(line);
@@ -142,17 +145,23 @@ function inputError(file: string, what: string, fix: string): InputError {
 }
 
 /** Returns lines that describe one difference. Times count from `fromMs`. */
-function printDifference({ address, during, recorded, replayed, why }: OutputDifference, fromMs: number): string[] {
-  const line = (record: TraceRecord) => formatRecordLine(record, fromMs, false).trimStart();
+function printDifference(
+  { address, during, recorded, replayed, why }: OutputDifference,
+  fromMs: number,
+  mask: TraceMask,
+): string[] {
+  const line = (record: TraceRecord) => formatRecordLine(mask.hide(record), fromMs, false).trimStart();
   const lines = [`${address} behaves differently:`, `  input     ${line(during)}`];
-  if (why !== undefined) return [...lines, `  but       ${why}`];
+  if (why !== undefined) return [...lines, `  but       ${mask.hideLoose(why)}`];
   const now = replayed && toRecord(replayed, address, during);
   lines.push(`  recorded  ${recorded === undefined ? 'nothing more' : line(recorded)}`);
   lines.push(`  now       ${now === undefined ? 'nothing more' : line(now)}`);
   if (recorded === undefined || now === undefined) return lines;
   return [
     ...lines,
-    ...printField(comparableFields(recorded), comparableFields(now), 'recorded', 'now').map((each) => `  ${each}`),
+    ...printField(comparableFields(recorded), comparableFields(now), 'recorded', 'now', mask).map(
+      (each) => `  ${each}`,
+    ),
   ];
 }
 

@@ -26,6 +26,7 @@ import { addonArgs, supplyAddons } from './addons.ts';
 import { missingLinesUntil } from './damage.ts';
 import { printField } from './field-lines.ts';
 import { formatRecordLine } from './record-line.ts';
+import { secretsArgs, TraceMask } from './secrets.ts';
 
 /** The command. */
 export const command = defineCommand({
@@ -41,6 +42,7 @@ export const command = defineCommand({
     trace: traceArg,
     twice: flag('Runs it twice, and compares every random number, message and timer'),
     ...recordingArgs,
+    ...secretsArgs,
     ...addonArgs,
   },
   run({ args, rawArgs }) {
@@ -54,7 +56,7 @@ export const command = defineCommand({
     try {
       return args.twice === true ? rerunTwice(run) : rerunOnce(run, recording);
     } catch (error) {
-      const lines = describeDivergence(error, run);
+      const lines = describeDivergence(error, run, new TraceMask(args, [path]));
       if (lines === undefined) throw error;
       for (const line of lines) printLine(line);
       if (!args.twice && run.header.cluster.addons?.some(({ linux }) => linux)) printLine(otherProcessors);
@@ -120,12 +122,15 @@ function printExtent({ inputs, checkpoints, elapsedMs }: Rerun): void {
 }
 
 /** Returns lines that describe how a rerun diverged; undefined for any other error. */
-function describeDivergence(error: unknown, { path, header }: RecordedRun): string[] | undefined {
+function describeDivergence(error: unknown, { path, header }: RecordedRun, mask: TraceMask): string[] | undefined {
   const { epochMs, level } = header;
   if (error instanceof RerunDivergedError) {
-    return [...printRecordDifference(error.difference, epochMs), ...printCauses(path, error.difference, epochMs)];
+    return [
+      ...printRecordDifference(error.difference, epochMs, mask),
+      ...printCauses(path, error.difference, epochMs, mask),
+    ];
   }
-  if (error instanceof NondeterminismError) return printNondeterminism(error, epochMs);
+  if (error instanceof NondeterminismError) return printNondeterminism(error, epochMs, mask);
   // Another version may have recorded a set-up that this one cannot even start.
   if (!isOwnTrace(header) && error instanceof Error && !(error instanceof FileError) && !('syscall' in error))
     return [error.message, `Troupe ${recorderOf(header)} runs it as recorded`];
@@ -139,13 +144,13 @@ function describeDivergence(error: unknown, { path, header }: RecordedRun): stri
  *
  * Up to there both runs are the same, so the causes are read from the trace at `path`.
  */
-function printCauses(path: string, { recorded, rerun }: RecordDifference, fromMs: number): string[] {
+function printCauses(path: string, { recorded, rerun }: RecordDifference, fromMs: number, mask: TraceMask): string[] {
   const cause = causeOf(recorded) ?? causeOf(rerun);
   if (cause === undefined) return [];
   using reader = new TraceReader(path);
   const { records } = causeChainOf(reader, cause);
   if (records.length === 0) return [];
-  return ['what led to it:', ...records.map((record) => `  ${formatRecordLine(record, fromMs, false).trimStart()}`)];
+  return ['what led to it:', ...records.map((record) => `  ${formatRecord(mask.hide(record), fromMs)}`)];
 }
 
 function causeOf(record: TraceRecord | undefined): CauseId | undefined {
@@ -155,24 +160,32 @@ function causeOf(record: TraceRecord | undefined): CauseId | undefined {
 }
 
 /** Describes the first record that differs. Times count from `fromMs`. */
-function printRecordDifference({ place, recorded, rerun }: RecordDifference, fromMs: number): string[] {
+function printRecordDifference(
+  { place, recorded, rerun }: RecordDifference,
+  fromMs: number,
+  mask: TraceMask,
+): string[] {
   const lines = [
     `the first difference is record ${place.toLocaleString('en-US')}:`,
-    `  recorded  ${formatRecord(recorded, fromMs)}`,
-    `  here      ${formatRecord(rerun, fromMs)}`,
+    `  recorded  ${formatRecord(mask.hide(recorded), fromMs)}`,
+    `  here      ${formatRecord(mask.hide(rerun), fromMs)}`,
   ];
   if (recorded === undefined || rerun === undefined) return lines;
-  return [...lines, ...printField(recorded, rerun, 'recorded', 'here')];
+  return [...lines, ...printField(recorded, rerun, 'recorded', 'here', mask)];
 }
 
 /** Describes how two runs with the same code, seed and inputs differ, and which actor caused it. */
-function printNondeterminism({ first, second, during }: NondeterminismError, fromMs: number): string[] {
+function printNondeterminism(
+  { first, second, during }: NondeterminismError,
+  fromMs: number,
+  mask: TraceMask,
+): string[] {
   const lines = [
     `${(first ?? second)?.who ?? 'the run'} is not deterministic:`,
     `  the first run   ${formatRunEvent(first, fromMs)}`,
     `  the second run  ${formatRunEvent(second, fromMs)}`,
   ];
-  if (first !== undefined && second !== undefined) lines.push(...printField(first, second, 'first', 'second'));
+  if (first !== undefined && second !== undefined) lines.push(...printField(first, second, 'first', 'second', mask));
   if (during !== undefined) lines.push(`while handling   ${formatRunEvent(during, fromMs)}`);
   return [...lines, 'check it for use of a real clock, unseeded randomness, or an order that depends on the host'];
 }

@@ -3,7 +3,6 @@
 import { describeVersions, isOwnTrace } from '../../replay/rerun/other-troupe.ts';
 import { notesOnAddons } from '../../replay/rerun/recorded-addons.ts';
 import { headerOf } from '../../replay/rerun/recorded-run.ts';
-import { TraceCursor } from '../../replay/walk/trace-cursor.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { pageArgs, parsePageAccess } from '../live/page-access.ts';
 import { defineCommand, option } from '../shared/cli-command.ts';
@@ -12,6 +11,8 @@ import { printNote } from '../shared/terminal.ts';
 import { addonArgs, supplyAddons } from './addons.ts';
 import { missingLinesUntil } from './damage.ts';
 import { type PlayedTrace, playOtherRun, playSameRun } from './played-trace.ts';
+import { secretsArgs } from './secrets.ts';
+import { MaskedCursor } from './walk/masked-cursor.ts';
 import { runWalkScript, startRepl } from './walk/repl.ts';
 
 /** The command. */
@@ -39,6 +40,7 @@ COMMANDS
       isList: true,
     },
     until: option('GOAL', 'First advances to a time, a message or a state: 92.3s, ACTOR#12, "ACTOR enters STATE"'),
+    ...secretsArgs,
     ...addonArgs,
     ...pageArgs,
   },
@@ -61,7 +63,7 @@ COMMANDS
       if (header.level === 'inputs') played = playOtherRun(reader) ?? playSameRun(path);
       else if (!isOwnTrace(header)) printNote(`${path} was ${describeVersions(header)}. ${otherVersionNote}`);
       for (const line of notesOnAddons(header)) printNote(line);
-      const cursor = new TraceCursor(played?.reader ?? reader, header);
+      const cursor = new MaskedCursor(played?.reader ?? reader, header, args);
       // A trace of a flight recorder opens with the states of its actors, just before its first moment.
       if (header.source === 'hosts') cursor.goTo(cursor.beginMs);
       const first = args.until === undefined ? [] : [`until ${args.until}`];

@@ -30,6 +30,7 @@ import { addonArgs, supplyAddons } from './addons.ts';
 import { missingLinesUntil } from './damage.ts';
 import { beforeLossMs, printComparison } from './diff/print-comparison.ts';
 import { type PlayedTrace, playIfDifferent, playSameRun, temporaryTracePath } from './played-trace.ts';
+import { secretsArgs } from './secrets.ts';
 import { parseDurationOption } from './units.ts';
 import { parseWhatIfChange } from './whatif/parse-change.ts';
 import { whatIfOfStory } from './whatif/through-story.ts';
@@ -59,6 +60,7 @@ export const command = defineCommand({
     for: option('TIME', 'How long the run continues (default: to the end of the trace)'),
     ...recordingArgs,
     json: flag('Prints the difference as one JSON object, as troupe trace diff does'),
+    ...secretsArgs,
     ...addonArgs,
   },
   run({ args, rawArgs }) {
@@ -107,6 +109,7 @@ export const command = defineCommand({
         toMs: span.untilMs,
         isJson,
         missing,
+        secrets: args,
         more: { ...more, ...(omitted && { omitted }) },
       });
       return missing.length > 0 ? 1 : 0;

@@ -8,6 +8,7 @@ import { TraceError } from '../../../trace/format/trace-error.ts';
 import { TraceReader } from '../../../trace/trace-reader.ts';
 import { printJson, terminalOutput } from '../../shared/terminal.ts';
 import { missingLinesUntil } from '../damage.ts';
+import { type SecretsArgs, TraceMask } from '../secrets.ts';
 import { type DiffOutput, printDifferences } from './report.ts';
 
 /** Options of a comparison. */
@@ -22,6 +23,7 @@ export interface DiffOptions {
   readonly missing?: readonly string[];
   /** Times count from this many ms after the beginning of the runs. */
   readonly leadMs?: number;
+  readonly secrets: SecretsArgs;
   /** Further fields of the JSON object. */
   readonly more?: object;
 }
@@ -49,6 +51,7 @@ export function printComparison([a, b]: readonly [string, string], options: Diff
     // Runs that differ anyway are compared beyond their gaps, but not beyond where one was cut off.
     const cutMs = Math.min(toMs, ...readers.map(cutAfterMs));
     if (verdict === 'DIFFERENT' && cutMs > wholeMs) difference = compareTraces(...readers, { toMs: cutMs });
+    if (!difference.isSame) difference = withoutSecrets(difference, new TraceMask(options.secrets, [a, b]));
     if (isJson)
       printJson(asJson({ ...difference, isSame: verdict === 'SAME', ...(missing.length > 0 && { missing }), ...more }));
     else {
@@ -67,6 +70,17 @@ export function printComparison([a, b]: readonly [string, string], options: Diff
   } finally {
     for (const reader of opened) reader.close();
   }
+}
+
+function withoutSecrets(difference: TraceDifference, mask: TraceMask): TraceDifference {
+  const { setUp, first, happened, objects } = difference;
+  return {
+    ...difference,
+    setUp: setUp.map((one) => ({ ...one, values: mask.hideLoose(one.values) })),
+    first: mask.hide(first),
+    happened: mask.hide(happened),
+    objects: objects.map((one) => ({ ...one, fields: mask.hideLoose(one.fields) })),
+  };
 }
 
 function summaryOf({ isSame, sameUntilMs = 0, first, messages }: TraceDifference): string {

@@ -21,9 +21,14 @@ export interface SearchedLog {
 }
 
 /** Returns undefined for a trace that has no log, unless only that is searched. @throws TraceError */
-export function searchedLog(reader: TraceReader, query: RecordQuery, logs: 'also' | 'only'): SearchedLog | undefined {
+export function searchedLog(
+  reader: TraceReader,
+  query: RecordQuery,
+  logs: 'also' | 'only',
+  showsSecrets: boolean,
+): SearchedLog | undefined {
   if (logs === 'also' && (reader.header?.level ?? 'inputs') === 'inputs') return undefined;
-  const log = new NamedLog(reader, { isUncut: true });
+  const log = new NamedLog(reader, { isUncut: true, showsSecrets });
   const filter = new RecordFilter(query);
   const entries = log.items.flatMap((item): ListingEntry[] => {
     // The records have the events in other words.

@@ -8,12 +8,12 @@ import { findActorIn } from '../../../replay/walk/addresses.ts';
 import { goalWords, walkUntil } from '../../../replay/walk/goal.ts';
 import { livingAt } from '../../../replay/walk/living-actors.ts';
 import { receiverOf } from '../../../replay/walk/record-index.ts';
-import type { TraceCursor } from '../../../replay/walk/trace-cursor.ts';
 import { lossesBefore } from '../../../replay/walk/unknown-state.ts';
 import { WalkError } from '../../../replay/walk/walk-error.ts';
 import { formatColumns } from '../../shared/columns.ts';
 import { subjectPatterns } from '../../shared/subject-patterns.ts';
 import { formatRecordTime } from '../record-line.ts';
+import type { MaskedCursor } from './masked-cursor.ts';
 import { printActor } from './print-actor.ts';
 import { printCauseChain, printEffects } from './print-causes.ts';
 import { printLogs } from './print-logs.ts';
@@ -28,7 +28,7 @@ interface Command {
   readonly isWhole?: true;
   /** Whether it prints users' data, in which nothing is taken for an address. */
   readonly isVerbatim?: true;
-  run(cursor: TraceCursor, words: readonly string[]): string[];
+  run(cursor: MaskedCursor, words: readonly string[]): string[];
 }
 
 /** The number of steps that `list` prints by default. */
@@ -109,7 +109,7 @@ export interface CommandOutput {
 }
 
 /** Runs a command line and returns its output. Command names can be abbreviated. @throws WalkError */
-export function runWalkCommand(cursor: TraceCursor, line: string): CommandOutput {
+export function runWalkCommand(cursor: MaskedCursor, line: string): CommandOutput {
   const [name = '', ...words] = splitWords(line);
   if (name === '') return { lines: [], isUncut: true };
   const found = commandNames.filter((one) => one.startsWith(name));
@@ -142,7 +142,7 @@ function usages(): string[][] {
   return [...Object.values(commands).map(({ usage, does }) => [usage, does]), ['quit', 'ends the walk']];
 }
 
-function move(cursor: TraceCursor, direction: 'next' | 'back', words: readonly string[]): string[] {
+function move(cursor: MaskedCursor, direction: 'next' | 'back', words: readonly string[]): string[] {
   const { address, count } = readMove(cursor, words, 1);
   const isWanted =
     address === undefined ? undefined : (record: Parameters<typeof receiverOf>[0]) => receiverOf(record) === address;
@@ -159,14 +159,14 @@ function move(cursor: TraceCursor, direction: 'next' | 'back', words: readonly s
   return printStep(cursor);
 }
 
-function list(cursor: TraceCursor, words: readonly string[]): string[] {
+function list(cursor: MaskedCursor, words: readonly string[]): string[] {
   const { address, count } = readMove(cursor, words, defaultListLength);
   const lines: string[] = [];
   const blocks = address === undefined ? undefined : cursor.records.blocksOf(address);
   for (const { record } of cursor.records.from(cursor.position, blocks)) {
     if (record.what === 'message.sent' || record.what === 'actor.stepped' || record.what === 'run.marked') continue;
     if (address !== undefined && receiverOf(record) !== address) continue;
-    lines.push(printReceived(record, cursor.beginMs));
+    lines.push(printReceived(record, cursor));
     if (lines.length === count) break;
   }
   return lines.length === 0 ? ['nothing more'] : lines;
@@ -174,7 +174,7 @@ function list(cursor: TraceCursor, words: readonly string[]): string[] {
 
 /** Parses `[ACTOR] [N]`. */
 function readMove(
-  cursor: TraceCursor,
+  cursor: MaskedCursor,
   words: readonly string[],
   defaultCount: number,
 ): { address: string | undefined; count: number } {
@@ -187,7 +187,7 @@ function readMove(
   };
 }
 
-function listLivingActors(cursor: TraceCursor, [subject]: readonly string[]): string[] {
+function listLivingActors(cursor: MaskedCursor, [subject]: readonly string[]): string[] {
   const names = ActorNames.of(cursor.records.reader);
   const patterns = names.subjectsOf(subject ?? '').flatMap((one) => subjectPatterns(cursor.header.cluster?.name, one));
   const living = livingAt(cursor).filter(({ address }) => patterns.some((pattern) => matchesSubject(pattern, address)));
@@ -202,7 +202,7 @@ function listLivingActors(cursor: TraceCursor, [subject]: readonly string[]): st
   return [...lines, 'Records are missing before this point: actors may have started or ended unseen.'];
 }
 
-function resolveActor(cursor: TraceCursor, name: string): string {
+function resolveActor(cursor: MaskedCursor, name: string): string {
   if (name === '') throw new WalkError('whose?', 'write actor kubelet, or actor c.master.scheduler.0');
   return findActorIn(cursor, name);
 }

@@ -6,10 +6,10 @@ import type { IsolatedActor } from '../../../engine/isolated-actor/isolated-acto
 import { describeState } from '../../../engine/statechart/state-name.ts';
 import { mailboxOf } from '../../../replay/walk/mailbox.ts';
 import type { ReplayedActor } from '../../../replay/walk/replayed-actor.ts';
-import type { TraceCursor } from '../../../replay/walk/trace-cursor.ts';
 import { explainUnknownState } from '../../../replay/walk/unknown-state.ts';
 import { WalkError } from '../../../replay/walk/walk-error.ts';
 import { describeRecord, formatRecordTime } from '../record-line.ts';
+import type { MaskedCursor } from './masked-cursor.ts';
 import { printReceived } from './print-step.ts';
 
 /** The most messages of a mailbox that are printed. */
@@ -18,14 +18,15 @@ const mailMax = 20;
 const activitiesMax = 20;
 
 /** Returns lines about an actor with the first level of its data, or only the data at a path such as `queue.active`. */
-export function printActor(cursor: TraceCursor, address: string, path = ''): string[] {
+export function printActor(cursor: MaskedCursor, address: string, path = ''): string[] {
   const actor = cursor.actor(address);
   const isolated = actor.at(cursor.position);
   if (isolated === undefined) {
     const absent = new WalkError(`${address} is not running at this time`, 'actors lists the running ones');
     throw explainUnknownState(cursor, address) ?? absent;
   }
-  if (path !== '') return dataLines(dataAt(isolated, path), 4);
+  const data = cursor.mask.hideState(isolated.state);
+  if (path !== '') return dataLines(dataAt(data, path), 4);
   const { definition, machine } = isolated;
   const lines = [
     `${address}  ${definition.kind}${machine === '' ? '' : ` on ${machine}`}`,
@@ -34,7 +35,7 @@ export function printActor(cursor: TraceCursor, address: string, path = ''): str
     ...activityLines(cursor, actor),
     ...timerLines(isolated, cursor.nowMs + actor.aheadMs),
     ...mailboxLines(cursor, address),
-    ...withHeading('data', dataLines(isolated.state, 1)),
+    ...withHeading('data', dataLines(data, 1)),
   ];
   if (actor.difference !== undefined) {
     lines.push(
@@ -45,15 +46,16 @@ export function printActor(cursor: TraceCursor, address: string, path = ''): str
 }
 
 /** Returns the event that led to the present state, if it is near; `why` finds earlier ones. */
-function describeSince({ records, beginMs }: TraceCursor, { changedAt, from }: ReplayedActor): string {
+function describeSince(cursor: MaskedCursor, { changedAt, from }: ReplayedActor): string {
+  const { records, beginMs } = cursor;
   const cause = changedAt === undefined ? undefined : records.at(changedAt);
-  if (cause !== undefined) return printReceived(cause, beginMs).trimStart();
+  if (cause !== undefined) return printReceived(cause, cursor).trimStart();
   const start = from === 0 ? undefined : records.at(from);
   return start === undefined ? 'this trace began, or longer' : `before ${formatRecordTime(start, beginMs).trimStart()}`;
 }
 
 /** Names its syncs or requests, each with the stage that it waits at. */
-function activityLines({ beginMs }: TraceCursor, { activities }: ReplayedActor): string[] {
+function activityLines({ beginMs }: MaskedCursor, { activities }: ReplayedActor): string[] {
   const lines = activities.current.map(({ about, stages, isOlder }) => {
     const { stage, atMs } = stages.at(-1) as EnteredStage;
     const time = formatRecordTime({ clockMs: beginMs + atMs }, beginMs).trimStart();
@@ -71,7 +73,7 @@ function timerLines({ timers }: IsolatedActor, nowMs: number): string[] {
   return withHeading('timers', lines);
 }
 
-function mailboxLines(cursor: TraceCursor, address: string): string[] {
+function mailboxLines(cursor: MaskedCursor, address: string): string[] {
   const mail = mailboxOf(cursor, address);
   const lines = mail.slice(0, mailMax).map((record) => {
     return `${describeRecord(record)}, here in ${((record.clockMs - cursor.nowMs) / 1000).toFixed(6)}s`;
@@ -89,8 +91,8 @@ function dataLines(value: unknown, depth: number): string[] {
 }
 
 /** Returns the value at a path in an actor's data, through objects, lists, and maps by their keys. @throws WalkError */
-function dataAt({ state }: IsolatedActor, path: string): unknown {
-  let value: unknown = state;
+function dataAt(data: unknown, path: string): unknown {
+  let value = data;
   const tokens = path.split('.');
   for (const [i, token] of tokens.entries()) {
     // Keys can contain dots, so the rest of the path is tried as one key first.

@@ -2,9 +2,9 @@
 
 import type { TraceRecord } from '../../../protocol/trace/records.ts';
 import { findActorIn } from '../../../replay/walk/addresses.ts';
-import type { TraceCursor } from '../../../replay/walk/trace-cursor.ts';
 import { WalkError } from '../../../replay/walk/walk-error.ts';
 import { CausedEvents, type CauseId, causeChainOf } from '../../../trace/causality.ts';
+import type { MaskedCursor } from './masked-cursor.ts';
 import { printReceived } from './print-step.ts';
 
 /** The most consequences that are printed, as those of one request may never end. */
@@ -14,30 +14,30 @@ const effectsMax = 50;
  * Returns lines with the causes of the last step, of a message (`ACTOR#12`) or of the present state of an actor.
  * The first cause comes first.
  */
-export function printCauseChain(cursor: TraceCursor, target = ''): string[] {
+export function printCauseChain(cursor: MaskedCursor, target = ''): string[] {
   const { reader } = cursor.records;
   const { cause, within } = findCause(cursor, target);
   const { records, missing } = causeChainOf(reader, cause, cursor.records.blockOf(within) + 1);
   if (records.length === 0)
     throw new WalkError(`${cause.from}#${cause.seq} is not in this trace`, 'write its id as a step shows it');
-  const lines = records.map((record) => printReceived(record, cursor.beginMs));
+  const lines = records.map((record) => printReceived(record, cursor));
   return missing === undefined ? lines : [`${missing} was before this trace began, and led to`, ...lines];
 }
 
 /** Returns lines with the consequences of the last step, of a message, or of the event that led to an actor's state. */
-export function printEffects(cursor: TraceCursor, target = ''): string[] {
+export function printEffects(cursor: MaskedCursor, target = ''): string[] {
   const { cause, within } = findCause(cursor, target);
   const effects = new CausedEvents(cause);
   const lines: string[] = [];
   for (const { record } of cursor.records.from(target === '' ? within : 0)) {
     if (!effects.has(record) || record.what === 'message.sent') continue;
     if (lines.length === effectsMax) return [...lines, 'and more: troupe trace cat FILE --cause lists all of it'];
-    lines.push(printReceived(record, cursor.beginMs));
+    lines.push(printReceived(record, cursor));
   }
   return lines.length === 0 ? ['it had no effects'] : lines;
 }
 
-function findCause(cursor: TraceCursor, target: string): { cause: CauseId; within: number } {
+function findCause(cursor: MaskedCursor, target: string): { cause: CauseId; within: number } {
   const { records, position } = cursor;
   const { count } = records;
   const [, from, seq] = /^(\S+)#(\d+)$/.exec(target) ?? [];

@@ -5,11 +5,11 @@ import { findByAnyName, groupResource, storedKinds } from '../../../protocol/kub
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
 import { storedObjects } from '../../../replay/walk/stored-objects.ts';
-import type { TraceCursor } from '../../../replay/walk/trace-cursor.ts';
 import { WalkError } from '../../../replay/walk/walk-error.ts';
 import { kindsOf } from '../../../story/story-kinds.ts';
 import { getTable } from '../../../story/tables/get.ts';
 import { formatTable } from '../../../story/tables/table.ts';
+import type { MaskedCursor } from './masked-cursor.ts';
 import { parseWalkOptions } from './options.ts';
 
 const options = {
@@ -19,7 +19,7 @@ const options = {
 } as const;
 
 /** Returns lines about the objects that the words after `get` select: `pods -A`, `pod web -o yaml`. */
-export function printObjects(cursor: TraceCursor, words: readonly string[]): string[] {
+export function printObjects(cursor: MaskedCursor, words: readonly string[]): string[] {
   const { values, positionals } = parseWalkOptions(words, options, 'get pods -n shop -o yaml');
   const [names = '', ...objectNames] = positionals;
   const { 'all-namespaces': isAll = false, namespace = 'default', output = '' } = values;
@@ -29,8 +29,9 @@ export function printObjects(cursor: TraceCursor, words: readonly string[]): str
   return names.split(',').flatMap((name, i) => {
     const { resource, namespaced } = resourceOf(cursor, name);
     const found = storedObjects(cursor, resource, namespaced && !isAll ? namespace : '');
-    const objects =
+    const named =
       objectNames.length === 0 ? found : found.filter(({ metadata }) => objectNames.includes(metadata.name));
+    const objects = named.map((object) => cursor.mask.hide(object));
     if (objects.length === 0) {
       return [`No resources found${namespaced && !isAll ? ` in ${namespace} namespace.` : ''}`];
     }
@@ -41,7 +42,7 @@ export function printObjects(cursor: TraceCursor, words: readonly string[]): str
   });
 }
 
-function resourceOf(cursor: TraceCursor, name: string): { resource: string; namespaced: boolean } {
+function resourceOf(cursor: MaskedCursor, name: string): { resource: string; namespaced: boolean } {
   const kinds = kindsOf(findByAnyName(name) === undefined ? definitionsAt(cursor) : []);
   const kind = kinds.findByName(name);
   if (kind !== undefined) return { resource: groupResource(kind), namespaced: kind.namespaced };
@@ -56,7 +57,7 @@ function resourceOf(cursor: TraceCursor, name: string): { resource: string; name
 }
 
 /** Without an etcd there are none, so that a typo is still named as one. */
-function definitionsAt(cursor: TraceCursor): KubernetesObject[] {
+function definitionsAt(cursor: MaskedCursor): KubernetesObject[] {
   try {
     return storedObjects(cursor, 'customresourcedefinitions.apiextensions.k8s.io');
   } catch (error) {

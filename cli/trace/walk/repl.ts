@@ -3,21 +3,21 @@
 import { createInterface } from 'node:readline/promises';
 import { ActorNames, UnknownNameError } from '../../../replay/actor-names.ts';
 import { isOwnTrace, recorderOf } from '../../../replay/rerun/other-troupe.ts';
-import type { TraceCursor } from '../../../replay/walk/trace-cursor.ts';
 import { WalkError } from '../../../replay/walk/walk-error.ts';
 import { printNote } from '../../shared/terminal.ts';
 import { ListingOutput } from '../listing-output.ts';
 import { formatRecordTime } from '../record-line.ts';
 import { commandNames, runWalkCommand } from './commands.ts';
+import type { MaskedCursor } from './masked-cursor.ts';
 
 /** Runs commands and prints their output. Stops at the first one that fails, and then returns false. */
-export async function runWalkScript(cursor: TraceCursor, lines: readonly string[]): Promise<boolean> {
+export async function runWalkScript(cursor: MaskedCursor, lines: readonly string[]): Promise<boolean> {
   for (const line of lines) if (!(await runLine(cursor, line))) return false;
   return true;
 }
 
 /** Reads commands until `quit` or the end of the input. Returns the exit code. */
-export async function startRepl(cursor: TraceCursor): Promise<number> {
+export async function startRepl(cursor: MaskedCursor): Promise<number> {
   const isInteractive = process.stdin.isTTY === true;
   const completer = (line: string): [string[], string] => [completionsOf(cursor, line), line.split(' ').at(-1) ?? ''];
   const lines = createInterface({ input: process.stdin, ...(isInteractive && { output: process.stdout, completer }) });
@@ -40,7 +40,7 @@ export async function startRepl(cursor: TraceCursor): Promise<number> {
   }
 }
 
-async function runLine(cursor: TraceCursor, line: string): Promise<boolean> {
+async function runLine(cursor: MaskedCursor, line: string): Promise<boolean> {
   try {
     const { lines, isUncut } = runWalkCommand(cursor, line);
     const paper = new ListingOutput({ isUncut: isUncut });
@@ -55,14 +55,14 @@ async function runLine(cursor: TraceCursor, line: string): Promise<boolean> {
 }
 
 /** Returns an expected error. The data of another version may have any shape. @throws any other error */
-function explainWalkError(error: unknown, { header }: TraceCursor): WalkError | UnknownNameError {
+function explainWalkError(error: unknown, { header }: MaskedCursor): WalkError | UnknownNameError {
   if (error instanceof WalkError || error instanceof UnknownNameError) return error;
   if (!(error instanceof TypeError) || isOwnTrace(header)) throw error;
   return new WalkError(`this version cannot show that: ${error.message}`, `use Troupe ${recorderOf(header)}`);
 }
 
 /** Returns the completions of a line: command names for the first word, then addresses of actors. */
-function completionsOf({ records }: TraceCursor, line: string): string[] {
+function completionsOf({ records }: MaskedCursor, line: string): string[] {
   const words = line.split(' ');
   const last = words.at(-1) ?? '';
   const candidates =

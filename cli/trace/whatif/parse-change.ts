@@ -13,11 +13,12 @@ import { messageOf } from '../../../trace/record-filter.ts';
 import { TraceReader } from '../../../trace/trace-reader.ts';
 import { UsageError } from '../../shared/arguments.ts';
 import { printNote } from '../../shared/terminal.ts';
+import type { SecretsArgs } from '../secrets.ts';
 import { parseCauseId } from '../selection.ts';
 import { parseDurationOption } from '../units.ts';
 
 /** The options that describe the change. */
-export interface WhatIfOptions {
+export interface WhatIfOptions extends SecretsArgs {
   readonly at?: string | undefined;
   readonly fault?: string | undefined;
   readonly set?: string | undefined;

@@ -106,7 +106,14 @@ export function whatIfOfStory(
       printLine('');
     }
     const more = { story: { agrees, warnings, recording: comparisons, effects } };
-    printComparison([path, changedRun.path], { names: ['story', 'what if'], toMs: untilMs, leadMs, isJson, more });
+    printComparison([path, changedRun.path], {
+      names: ['story', 'what if'],
+      toMs: untilMs,
+      leadMs,
+      isJson,
+      more,
+      secrets: options,
+    });
   } finally {
     rmSync(path, { force: true });
   }

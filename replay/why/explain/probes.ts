@@ -31,7 +31,7 @@ export function explainFailedProbe(
   const seen = eventsOfRun(facts, run, atMs).findLast(({ event }) => event.reason === 'Unhealthy' && kindOf(event));
   if (seen === undefined) return undefined;
   const kind = kindOf(seen.event) as ProbeName;
-  const message = seen.event.message ?? '';
+  const message = facts.hideSecrets(seen.event.message ?? '');
   const probe = specOfContainer(pod, run.name)?.[`${kind}Probe`] ?? {};
   const fieldsOf = (...names: string[]) => specInputs(...names.map((name) => `containers[${run.name}].${name}`));
   const failed = (field: string, how = describeProbeFailure(message).trim() || 'its command failed') =>

@@ -20,9 +20,9 @@ export interface ObservationTotal extends Observation {
 
 function observationsOf(facts: RunFacts): ReadonlyMap<string, readonly Observation[]> {
   return facts.remember('observations', () => {
-    const all = [...observeObjects(facts), ...observeSpread(facts), ...observeProcesses(facts)].sort(
-      (a, b) => a.fromMs - b.fromMs,
-    );
+    const all = [...observeObjects(facts), ...observeSpread(facts), ...observeProcesses(facts)]
+      .map((one) => ({ ...one, text: facts.hideSecrets(one.text) }))
+      .sort((a, b) => a.fromMs - b.fromMs);
     return Map.groupBy(all, keyOf);
   });
 }

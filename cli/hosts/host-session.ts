@@ -276,7 +276,7 @@ export class HostSession extends LiveSession<HostOptions> {
     const { firstNodes, admittedAs, hostCount, parent, acceptsLoss } = this.options;
     const data = folder?.memberData() ?? {};
     const saved = folder?.readDocument();
-    const lacksFolder = saved === undefined && !releasesAtEnd;
+    const lacksFolder = !folder?.wasUsed && !releasesAtEnd;
     const files = { data, heldVolumes: volumes.heldAddresses(), lacksFolder, acceptsLoss };
     const asksForNodes = this.server !== undefined || (admittedAs !== undefined && admittedAs !== 'addon');
     const wantsNoNodes = nodes.length === 0 && isNodeCountDefault === false;

@@ -99,6 +99,11 @@ export class HostFolder {
     return this.#folder.notice;
   }
 
+  /** Whether a host has run with it. One that was created for the files of a restore has no document yet. */
+  get wasUsed(): boolean {
+    return hasJoined(this.path) || existsSync(join(this.path, 'volumes'));
+  }
+
   /** Returns the last document of the cluster that was stored here; undefined where there is none. @throws DataError */
   readDocument(): ClusterDocument | undefined {
     return this.#folder.readJson(documentFile) as ClusterDocument | undefined;

@@ -12,6 +12,7 @@ import {
   hostsArg,
   nodeArgs,
   noWaitArg,
+  openNatsArg,
   parseHostCount,
   quietArg,
   storageArgs,
@@ -116,6 +117,7 @@ export const command = defineCommand({
     ...under('NATS', {
       'serve-nats': serveNatsArg,
       ...natsArgs,
+      'allow-open-nats': openNatsArg,
       name: option('NAME', 'The name of this host (default: that of its NATS key, or of the machine)'),
       hosts: hostsArg,
       'release-on-exit': flag('Releases the nodes of the further hosts of --hosts when they stop'),

@@ -55,7 +55,17 @@ export async function createHosts(
     const host: Program = machine.program({
       name: 'host',
       command: process.execPath,
-      args: ['--import', clockModule, troupeProgram, ...role, '--name', machine.name, '--log', log],
+      args: [
+        '--import',
+        clockModule,
+        troupeProgram,
+        ...role,
+        '--allow-open-nats',
+        '--name',
+        machine.name,
+        '--log',
+        log,
+      ],
       env: {
         NATS_URL: servers.map((address) => `nats://${address}:${natsPort}`).join(','),
         XDG_STATE_HOME: join(machine.disk.path, 'state'),

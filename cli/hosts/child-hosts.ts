@@ -98,6 +98,7 @@ function optionsOfChild({ options, folder }: ParentHost, share: HostShare, numbe
     logging,
     reachableHosts,
     acceptsLoss,
+    allowsOpenNats: options.allowsOpenNats,
     parent: options.host,
     roles: hasApiServer ? [{ component: 'apiserver' }] : [],
     releasesAtEnd: options.releasesAtEnd,

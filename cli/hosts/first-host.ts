@@ -83,7 +83,7 @@ export async function firstHostOptions(
   options: UpOptions,
   args: NatsArgs &
     LogArgs & { readonly [Name in 'name' | 'part' | 'serve-nats' | 'hosts']?: string | undefined } & {
-      readonly 'release-on-exit'?: boolean | undefined;
+      readonly [Name in 'release-on-exit' | 'allow-open-nats']?: boolean | undefined;
     },
   roles: readonly string[],
   restored: SavedHosts | undefined,
@@ -129,6 +129,7 @@ export async function firstHostOptions(
     isNodeCountDefault,
     manifests,
     nats,
+    allowsOpenNats: args['allow-open-nats'] === true,
     host,
     isNameDefault: args.name === undefined,
     takeOver: [],

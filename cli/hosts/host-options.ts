@@ -43,6 +43,9 @@ export function parseHostCount(text: string | undefined): number | undefined {
 /** The option `--addon`. */
 export const addonArg = input(option('FILE', 'A module with your own actors and other add-ons; may be repeated'));
 
+/** The option `--allow-open-nats`. */
+export const openNatsArg = flag('Accepts a NATS server that listens beyond loopback and asks for no credentials');
+
 /** The option `--no-wait`. */
 export const noWaitArg = flag('Does not wait for the nodes to become Ready');
 

@@ -32,6 +32,7 @@ import { LiveSession } from '../live/live-session.ts';
 import type { ProcessMonitor } from '../live/serve-metrics.ts';
 import { describeSlowStart } from '../live/start-time.ts';
 import { checkDisks, measureSyncMs } from '../live/start-up.ts';
+import { checkServerIsClosed } from '../nats/open-server.ts';
 import { prepareHeapFor, watchHeap } from '../shared/larger-heap.ts';
 import { answerForCluster } from './answer-for-cluster.ts';
 import { ChildHosts } from './child-hosts.ts';
@@ -248,6 +249,7 @@ export class HostSession extends LiveSession<HostOptions> {
     const options = { ...nats, ...patience, signal: this.signal, ownServer: () => this.server?.served?.addresses };
     const link = await connectHost(this.options.host, options, this.output, () => this.isEnding);
     this.atEnd(() => link.close());
+    if (!this.options.allowsOpenNats) checkServerIsClosed(link.nats, 'host');
     return link;
   }
 

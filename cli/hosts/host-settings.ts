@@ -20,6 +20,8 @@ import type { NatsToServe } from './serve-nats-option.ts';
 export interface HostOptions extends GatewayFiles, ListenOptions {
   readonly metrics?: MetricsAddress | undefined;
   readonly nats: NatsOptions | NatsToServe;
+  /** Whether that may be a server which anybody on the network can use. */
+  readonly allowsOpenNats?: boolean | undefined;
   /** The role with which a token has admitted it to a served NATS. */
   readonly admittedAs?: 'nodes' | 'control' | 'addon';
   /** The `HOST:PORT` under which this machine keeps its keys for that server. */

@@ -1,15 +1,13 @@
 /** `troupe lab worker`: plays the seeds of labs that run with `--nats`, on all cores of this machine. */
 
 import { hostname } from 'node:os';
-import type { NatsConnection } from 'nats';
 import { natsOptionsOf } from '../../deploy/join/machine-keys.ts';
 import type { NatsClient, NatsEvent, NatsOptions } from '../../engine/nats/nats-client.ts';
-import { InputError } from '../../protocol/text/input-error.ts';
-import { isLoopback } from '../live/listen-address.ts';
 import { type MetricsAddress, metricsArgs, parseMetricsAddress } from '../live/metrics-address.ts';
 import { SystemdNotifier } from '../live/systemd-notifier.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { type JoinLine, joinArgs, parseJoinLine, provideMachine } from '../nats/join-line.ts';
+import { checkServerIsClosed } from '../nats/open-server.ts';
 import { natsArgs, parseNatsOptions, secretsOf } from '../nats/options.ts';
 import { defineCommand, option, under } from '../shared/cli-command.ts';
 import { type CommandOutput, logArgs, runWithLog } from '../shared/command-log.ts';
@@ -82,7 +80,7 @@ async function runWorker(options: WorkerOptions, output: CommandOutput, signal: 
     const nats = machine ? natsOptionsOf(machine, 'labs', `troupe lab worker ${name}`) : (source as NatsOptions);
     if (machine !== undefined) output.log.bind({ worker: name });
     client = await connectNats({ ...nats, signal, onEvent });
-    checkServerIsClosed(client.nats);
+    checkServerIsClosed(client.nats, 'worker');
     const revoked = new AbortController();
     if (machine !== undefined) whenRevoked(client, nats).catch((error) => revoked.abort(error));
     await checkLabRights(client.nats);
@@ -102,14 +100,4 @@ async function runWorker(options: WorkerOptions, output: CommandOutput, signal: 
     await client?.close();
     await monitor.close();
   }
-}
-
-/** Refuses a server through which anybody on the network could run code here. @throws InputError */
-export function checkServerIsClosed(connection: Pick<NatsConnection, 'info' | 'getServer'>): void {
-  const { info } = connection;
-  if (info === undefined || info.auth_required || info.tls_verify || isLoopback(info.host)) return;
-  const what = `listens on ${info.host} and asks for no credentials, so anybody who reaches it could run code on this worker`;
-  const fix =
-    'start nats-server with --user and --pass, and set NATS_USER and NATS_PASSWORD for workers and labs; or, for this machine alone, with --addr 127.0.0.1';
-  throw new InputError([{ file: `NATS at ${connection.getServer()}`, what, fix }]);
 }

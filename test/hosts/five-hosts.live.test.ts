@@ -40,7 +40,7 @@ function anyApiClient(): KubeClient {
 
 async function startControl(n: number): Promise<void> {
   const name = `control-${n}`;
-  const all = ['--nats', urls(), '--name', name, '--listen', '0.0.0.0', '--port', '6443'];
+  const all = ['--nats', urls(), '--allow-open-nats', '--name', name, '--listen', '0.0.0.0', '--port', '6443'];
   const args =
     n === 1
       ? ['up', ...all, '--control-plane', '3', '--nodes', '0']
@@ -110,7 +110,8 @@ beforeAll(async () => {
   await Promise.all([startControl(2), startControl(3)]);
   await control[0]?.until(started);
   for (const box of control) apiClients.set(box, await KubeClient.forHost(box));
-  const args = (name: string) => ['cluster', 'join', '--nats', urls(), '--name', name, '--nodes', String(nodesPerHost)];
+  const joinWords = ['cluster', 'join', '--nats', urls(), '--allow-open-nats'];
+  const args = (name: string) => [...joinWords, '--name', name, '--nodes', String(nodesPerHost)];
   const both = ['workers-1', 'workers-2'].map((name) => containers.troupe(name, args(name), started));
   workers.push(...(await Promise.all(both)));
   recorder = await containers.troupe('recorder', ['trace', 'record', '--nats', urls(), '-o', file], /host \S+ records/);

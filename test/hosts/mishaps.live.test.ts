@@ -51,7 +51,7 @@ const drawn = Array.from({ length: Number(process.env.TROUPE_TEST_SEEDS ?? kinds
 
 async function startHost(name: string, words: readonly string[]): Promise<void> {
   const volumes = { '/home/troupe/.local/state': containers.volume(name) };
-  const all = [...words, '--nats', 'nats://nats:4222', '--name', name];
+  const all = [...words, '--nats', 'nats://nats:4222', '--allow-open-nats', '--name', name];
   hosts.set(name, await containers.troupe(name, all, started, { volumes }));
 }
 

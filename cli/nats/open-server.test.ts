@@ -1,11 +1,11 @@
-/** The NATS servers from which a lab worker takes code. */
+/** The NATS servers that hosts and lab workers accept. */
 
 import type { ServerInfo } from 'nats';
 import { expect, test } from 'vitest';
-import { checkServerIsClosed } from './worker.ts';
+import { checkServerIsClosed } from './open-server.ts';
 
 const checkOf = (info: Partial<ServerInfo>) => () =>
-  checkServerIsClosed({ info: info as ServerInfo, getServer: () => '127.0.0.1:4222' });
+  checkServerIsClosed({ info: info as ServerInfo, getServer: () => '127.0.0.1:4222' }, 'host');
 
 test.each(['0.0.0.0', '::', '10.0.0.1'])('a server on %s that asks for no credentials is refused', (host) => {
   expect(checkOf({ host })).toThrow('asks for no credentials');

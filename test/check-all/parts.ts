@@ -17,7 +17,7 @@ export interface Part {
   /** Roughly, on two cores. */
   readonly minutes: number;
   /** The folders that have all the code and data that it uses, if that is not the whole program. */
-  readonly folders?: readonly string[];
+  readonly folders?: readonly string[] | undefined;
 }
 
 /** Builds the last release in the folder `$release`. */

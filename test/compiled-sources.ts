@@ -54,9 +54,10 @@ function compileSource(source: string): void {
     .replaceAll('import.meta.dirname', JSON.stringify(dirname(source)))
     .replaceAll('import.meta.url', JSON.stringify(pathToFileURL(source).href));
   mkdirSync(dirname(target), { recursive: true });
-  writeFileSync(`${target}.map`, JSON.stringify(map));
-  // Another run of the tests may load the file at this moment.
+  // Another run of the tests may load the files at this moment.
   const unfinished = `${target}.${process.pid}`;
+  writeFileSync(unfinished, JSON.stringify(map));
+  renameSync(unfinished, `${target}.map`);
   writeFileSync(unfinished, placed);
   utimesSync(unfinished, atime, mtime);
   renameSync(unfinished, target);

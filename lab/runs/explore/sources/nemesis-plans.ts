@@ -38,6 +38,8 @@ interface Rhythm {
   readonly leaderShare: number;
   /** How many kinds of outages a run may have. */
   readonly kinds: readonly number[];
+  /** The kind that it always has, where that is allowed. */
+  readonly needs?: FaultName;
   /** Whether the old leader restarts too after a rare step, and every second fault waits for a write instead. */
   readonly changesMajority?: true;
   /** Whether every second run with this rhythm has slow disks. */
@@ -46,7 +48,7 @@ interface Rhythm {
 
 /**
  * Each leader gets a little work done, while the one before it is still cut off. Only then does a lease show that lasts
- * too long, so if clocks may drift, every second run has this rhythm, and they do drift in it.
+ * too long, so if clocks may drift, every second run has this rhythm.
  */
 const leaseRhythm: Rhythm = {
   awaits: ['write'],
@@ -54,6 +56,7 @@ const leaseRhythm: Rhythm = {
   rest: [0, 0, 0, 0.5],
   leaderShare: 0.9,
   kinds: [1, 1, 2],
+  needs: 'driftAndPartition',
   mayBeSlow: true,
 };
 
@@ -79,7 +82,15 @@ const rhythms: readonly Rhythm[] = [
   // A member restarts right after a rare step, such as a vote, and the one that was cut off returns soon after it.
   { awaits: ['rare step'], linger: [0.2, 0.4, 0.7], rest: [0.5, 1], leaderShare: 0.8, kinds: [1, 1, 2] },
   // The old leader restarts with that member. The two then go on without the new leader, from what is on their disks.
-  { awaits: ['rare step'], linger: [0], rest: [0], leaderShare: 1, kinds: [1], changesMajority: true },
+  {
+    awaits: ['rare step'],
+    linger: [0],
+    rest: [0],
+    leaderShare: 1,
+    kinds: [1],
+    needs: 'minority',
+    changesMajority: true,
+  },
 ];
 
 /** The recovery time until one has been measured, and the limits of what counts. */
@@ -124,9 +135,9 @@ export class NemesisPlans {
     const round = Math.floor(this.#drawn / fitting.length);
     const rhythm = fitting[this.#drawn++ % fitting.length] as Rhythm;
     const main = members.length > 1 ? outages : { killAtCall: 3, reboot: 1, pause: 0.2 };
-    const drifts = rhythm === leaseRhythm ? chooseFaults(targets, { driftAndPartition: 1 }, 1) : [];
+    const needed = rhythm.needs ? chooseFaults(targets, { [rhythm.needs]: 1 }, 1) : [];
     const kinds = members.length > 1 ? (random.oneOf(rhythm.kinds) ?? 1) : 2;
-    const chosen = [...drifts, ...chooseFaults(targets, main, kinds - drifts.length)];
+    const chosen = [...needed, ...chooseFaults(targets, main, kinds - needed.length)];
     const beside = chooseFaults(targets, disturbances, chosen.length === 0 ? 2 : (random.oneOf([0, 0, 1]) ?? 0));
     this.isForbidden = chosen.length + beside.length === 0;
     if (this.isForbidden) return undefined;

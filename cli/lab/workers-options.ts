@@ -4,6 +4,7 @@ import type { LabWorkers } from '../../lab/runs/workers/run-on-workers.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { findImageProblem, readImagesForOthers } from '../../runtimes/linux/modules.ts';
 import type { Story } from '../../story/format/story.ts';
+import { checkServerIsClosed } from '../nats/open-server.ts';
 import { operatorNatsOptions } from '../nats/operator-options.ts';
 import { type NatsArgs, natsArgs } from '../nats/options.ts';
 import { UsageError } from '../shared/arguments.ts';
@@ -27,7 +28,8 @@ export function workersArgs(what: string) {
 export function parseWorkers(args: NatsArgs, included: readonly string[], command: string): LabWorkers | undefined {
   if (args.nats !== undefined) {
     readImagesForOthers();
-    return { nats: operatorNatsOptions(args, command, 'labs'), included };
+    const nats = operatorNatsOptions(args, command, 'labs');
+    return { nats, included, checkServer: (connection) => checkServerIsClosed(connection, 'lab') };
   }
   if (included.length === 0) return undefined;
   throw new UsageError('--include needs --nats', 'add --nats URL, or omit it');

@@ -4,12 +4,12 @@ import type { NatsConnection } from 'nats';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { isLoopback } from '../live/listen-address.ts';
 
+const labFix = 'for workers and labs; or, for this machine alone, with --addr 127.0.0.1';
+
 /** What strangers could do to each kind of client, and who needs the password or what else helps. */
 const risks = {
-  worker: {
-    harm: 'run code on this worker',
-    fix: 'for workers and labs; or, for this machine alone, with --addr 127.0.0.1',
-  },
+  worker: { harm: 'run code on this worker', fix: labFix },
+  lab: { harm: 'read your story and your programs', fix: labFix },
   host: {
     harm: 'read all Secrets and control the cluster',
     fix: 'for hosts and commands; or, for this machine alone, with --addr 127.0.0.1; to accept the risk, add --allow-open-nats',

@@ -13,8 +13,9 @@ interface Work {
 function work(process: Process<{ isBusy: boolean }, Work>, { writes: [write, ...writes], ...rest }: Work): void {
   process.state.isBusy = write !== undefined;
   if (write !== undefined) {
-    process.writeFile(`/data/${write[0]}`, write[1]);
-    process.syncFiles({ writes, ...rest });
+    const failure = process.writeFile(`/data/${write[0]}`, write[1]);
+    if (failure === undefined) process.syncFiles({ writes, ...rest });
+    else process.exit(1);
   } else if (rest.request !== undefined) process.respond(rest.request, { body: rest.body ?? '' });
 }
 

@@ -36,6 +36,8 @@ export interface WorkersOptions extends Omit<PoolOptions, 'jobs'> {
   readonly nats: NatsOptions;
   /** Files and folders that modules of the story read, besides the modules that they import. */
   readonly included: readonly string[];
+  /** Refuses a server, before it gets the story. */
+  readonly checkServer?: (connection: NatsClient['nats']) => void;
   /** Called with each sentence for people: which workers come and go, and what NATS does. */
   readonly onNotice: (text: string) => void;
   /** How long NATS waits for a sign of life before it hands a seed to another worker, in ms. */
@@ -49,7 +51,7 @@ export interface WorkersOptions extends Omit<PoolOptions, 'jobs'> {
 }
 
 /** Where the workers of a lab wait, and what they get besides the story. */
-export type LabWorkers = Pick<WorkersOptions, 'nats' | 'included'>;
+export type LabWorkers = Pick<WorkersOptions, 'nats' | 'included' | 'checkServer'>;
 
 const defaultRedeliverMs = 5_000;
 const defaultPatienceMs = 10_000;
@@ -81,6 +83,7 @@ export async function runSeedsOnWorkers(
   });
   if (client === undefined) return;
   try {
+    options.checkServer?.(client.nats);
     await checkLabRights(client.nats);
     const manager = await retryWhileElecting(client.nats, 'queueing seeds', () => jetStreamManager(client.nats));
     await new LabOnWorkers(client, manager, { job, packed, seeds }, options).run();

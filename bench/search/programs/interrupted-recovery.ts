@@ -1,4 +1,7 @@
-/** A store changes two files under a journal. The bug: its recovery removes the journal before it applies it. */
+/**
+ * A store changes two files under a journal. The bug: its recovery removes the journal before it applies it.
+ * The fixed store also stops at a write that fails.
+ */
 
 import { defineProgram, type HttpRequest, type Process } from 'troupe/actors';
 import { countingClient, hasBug, partsOf } from './shared.ts';
@@ -14,7 +17,7 @@ function work(process: Process<{ isBusy: boolean }, Work>, { writes: [write, ...
   process.state.isBusy = write !== undefined;
   if (write !== undefined) {
     const failure = process.writeFile(`/data/${write[0]}`, write[1]);
-    if (failure === undefined) process.syncFiles({ writes, ...rest });
+    if (failure === undefined || hasBug(process)) process.syncFiles({ writes, ...rest });
     else process.exit(1);
   } else if (rest.request !== undefined) process.respond(rest.request, { body: rest.body ?? '' });
 }

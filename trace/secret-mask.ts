@@ -19,6 +19,7 @@ const valueFields = /^(data|stringData|value|.*last-applied-configuration)$/;
 const copyFields =
   /^(env|variables|volumes|files|mounts|content|batch|command|args|headers|path|text|output|log|fields|programs|lines|sentences|why)$/;
 
+const hashCount = 2 ** 16;
 const masked = '(masked)';
 /** Takes the place of a reference to an object around it, which would lead back to the values. */
 const circular = '(circular)';
@@ -31,6 +32,8 @@ export class SecretMask {
   readonly #forms = new Set<string>();
   /** The lengths of the forms with each beginning, the longest first. */
   readonly #lengthsByStart = new Map<string, number[]>();
+  /** Marks the hashes of those beginnings. It rules out most places of a long text, such as a page of a database. */
+  readonly #startHashes = new Uint8Array(hashCount);
   /** The API objects without the values that are known so far. */
   #objects = new WeakMap<object, unknown>();
   /** The words in the names of pods, nodes and Services. */
@@ -107,6 +110,7 @@ export class SecretMask {
     let shown = '';
     let from = 0;
     for (let at = 0; at <= text.length - formLengthMin; at = Math.max(at + 1, from)) {
+      if (this.#startHashes[hashAt(text, at)] === 0) continue;
       const value = this.#formAt(text, at);
       if (value === undefined || (keepsNames && value.split('-').every((word) => this.#nameWords.has(word)))) continue;
       shown += text.slice(from, at) + masked;
@@ -184,11 +188,17 @@ export class SecretMask {
   #addForm(form: string): void {
     if (form.length < formLengthMin) return;
     this.#forms.add(form);
+    this.#startHashes[hashAt(form, 0)] = 1;
     const lengths = this.#lengthsByStart.getOrInsert(form.slice(0, formLengthMin), []);
     if (lengths.includes(form.length)) return;
     lengths.push(form.length);
     lengths.sort((a, b) => b - a);
   }
+}
+
+/** Returns a hash of three characters of a text. */
+function hashAt(text: string, at: number): number {
+  return ((text.charCodeAt(at) << 10) ^ (text.charCodeAt(at + 1) << 5) ^ text.charCodeAt(at + 2)) & (hashCount - 1);
 }
 
 function isAboutSecrets({ kind, resource }: Fields): boolean {

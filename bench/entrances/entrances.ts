@@ -15,7 +15,7 @@ export interface Entrance {
 /** The entrance that all others are compared with. */
 export const yardstick = 'run that passes';
 
-const recording = 'run --record';
+export const recording = 'run --record';
 const ofTrace = (line: string, more?: Partial<Entrance>): Entrance => ({ line, needs: [recording], ...more });
 const exportAs = (format: string) => ofTrace(`trace export run.troupe --format ${format} -o exported`);
 
@@ -57,9 +57,9 @@ export const entrances: Readonly<Record<string, Entrance>> = {
 };
 
 /** Returns the names that match a pattern in their order, with those that they need. */
-export function chooseEntrances(pattern: RegExp): string[] {
-  const all = Object.keys(entrances);
+export function chooseEntrances(pattern: RegExp, table = entrances): string[] {
+  const all = Object.keys(table);
   const asked = all.filter((name) => pattern.test(name));
-  const needed = [yardstick, ...asked, ...asked.flatMap((name) => entrances[name]?.needs ?? [])];
+  const needed = [yardstick, ...asked, ...asked.flatMap((name) => table[name]?.needs ?? [])];
   return all.filter((name) => needed.includes(name));
 }

@@ -9,6 +9,7 @@ import { describeMachine } from '../shared/measure.ts';
 import { runWithExitCode } from '../shared/program-time.ts';
 import { chooseEntrances, type Entrance, entrances, yardstick } from './entrances.ts';
 import { writeInputs } from './inputs.ts';
+import { serviceEntrances, writeServiceInputs } from './service.ts';
 
 /** How many times larger the large input is. */
 const sizeFactor = 10;
@@ -39,10 +40,10 @@ class Workplace {
   readonly #folder: string;
   readonly #dist: string;
 
-  constructor(parent: string, dist: string, shopCount: number) {
+  constructor(parent: string, dist: string, write: (folder: string) => void) {
     this.#folder = mkdtempSync(join(parent, 'inputs-'));
     this.#dist = resolve(dist);
-    writeInputs(this.#folder, shopCount);
+    write(this.#folder);
     writeFileSync(join(this.#folder, 'peak.cjs'), peakReporter);
     mkdirSync(join(this.#folder, 'node_modules'));
     symlinkSync(join(this.#dist, '..'), join(this.#folder, 'node_modules/troupe'));
@@ -82,14 +83,17 @@ function cellsOf({ small, large }: Costs, run: Costs): string[] {
 /** Prints the table, and the CPU seconds on stderr. Returns 1 if an entrance fails, or exceeds a bound in this build. */
 export function printEntrances(args: string[]): number {
   const text = { type: 'string' } as const;
-  const options = { shops: text, only: text, against: text };
-  const { shops = '2', only = '', against } = parseArgs({ args, options }).values;
+  const options = { shops: text, service: { type: 'boolean' }, only: text, against: text } as const;
+  const { shops = '2', service, only = '', against } = parseArgs({ args, options }).values;
+  const [table, write, size] = service
+    ? [serviceEntrances, writeServiceInputs, 1]
+    : [entrances, writeInputs, Number(shops)];
   const folder = mkdtempSync(join(tmpdir(), 'troupe-bench-'));
   try {
     const builds = [join(packageFolder, 'dist'), ...(against === undefined ? [] : [against])].map((dist) => ({
       dist,
-      small: new Workplace(folder, dist, Number(shops)),
-      large: new Workplace(folder, dist, sizeFactor * Number(shops)),
+      small: new Workplace(folder, dist, (inputs) => write(inputs, size)),
+      large: new Workplace(folder, dist, (inputs) => write(inputs, sizeFactor * size)),
     }));
     const headings = [
       'entrance',
@@ -99,15 +103,15 @@ export function printEntrances(args: string[]): number {
     console.log(`${describeMachine()}\n\n| ${headings.join(' | ')} |\n|${'---|'.repeat(headings.length)}`);
     const measure = (name: string) =>
       builds.map(({ dist, ...places }): Costs => {
-        const small = places.small.measure(entrances[name]!);
-        const large = places.large.measure(entrances[name]!);
+        const small = places.small.measure(table[name]!);
+        const large = places.large.measure(table[name]!);
         console.error(`${name} in ${dist}: ${small.seconds.toFixed(1)} s and ${large.seconds.toFixed(1)} s`);
         return { small, large };
       });
     let runs: Costs[] = [];
     let exitCode = 0;
-    for (const name of chooseEntrances(new RegExp(only))) {
-      const entrance = entrances[name]!;
+    for (const name of chooseEntrances(new RegExp(only), table)) {
+      const entrance = table[name]!;
       try {
         // The speed of a machine drifts, so an entrance with a bound is compared with a run just before it.
         if (name === yardstick || entrance.runsMax !== undefined) runs = measure(yardstick);

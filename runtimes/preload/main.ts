@@ -9,6 +9,7 @@ import { isMainThread } from 'node:worker_threads';
 import { reportDescriptor } from '../../kernel/processes/program-watcher.ts';
 import { serveAdapter } from './adapter/serve-adapter.ts';
 import { type TlsHandle, watchCertificate } from './certificates.ts';
+import { watchCrashes } from './crashes.ts';
 import { describeUncaught } from './exceptions.ts';
 import { adapterPreloadPath, type CallOf, type ProgramReports, timerReporter } from './reports.ts';
 import { type ActorPrototype, ActorWatcher } from './statecharts/actor-watcher.ts';
@@ -20,20 +21,6 @@ const runLater = setImmediate;
 
 function tell(...report: CallOf<ProgramReports>): void {
   write(reportDescriptor, stringify(report));
-}
-
-function watchExceptions(): void {
-  const own = process as unknown as { _fatalException(error: unknown, isFromPromise: boolean): boolean };
-  const { _fatalException: handleException } = own;
-  own._fatalException = (error, isFromPromise) => {
-    let isHandled = false;
-    try {
-      isHandled = handleException(error, isFromPromise);
-      return isHandled;
-    } finally {
-      if (!isHandled) tell('panic', describeUncaught(error));
-    }
-  };
 }
 
 function watchResources(): void {
@@ -127,7 +114,7 @@ function rejectAdapter(text: string): never {
 // Children get the preload from the kernel, and not from these arguments.
 process.execArgv = process.execArgv.filter((argument) => !argument.endsWith(__filename));
 // The exception of a worker is an event for its parent.
-if (isMainThread) watchExceptions();
+if (isMainThread) watchCrashes((error) => tell('panic', describeUncaught(error)));
 watchResources();
 watchCommonJs();
 if (mayBeAdapter) watchMainImport();

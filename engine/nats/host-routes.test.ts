@@ -1,10 +1,19 @@
 /** Which answers give a node a route, and when it is asked for again. */
 
 import { expect, test } from 'vitest';
-import { HostRoutes } from './host-routes.ts';
+import { HostRoutes, subjectOf } from './host-routes.ts';
 
 const kubelet = 'c.node.n1.kubelet';
 const bundles = 'c.host.b.wire.bundles';
+
+test.each([
+  ['c.node.n2.pod.b.container.app', 'c.node.n1.pod.a.container.db', 'c.node.n1.network'],
+  ['c.node.n2.network', 'c.node.n1.pod.a.pause', 'c.node.n1.network'],
+  ['c.master.apiserver.0', 'c.node.n1.pod.a.container.db', 'c.node.n1.pod.a.container.db'],
+  ['c.node.n2.agent', 'c.node.n1.agent', 'c.node.n1.agent'],
+])('a message from %s to %s is published to %s', (from, to, subject) => {
+  expect(subjectOf({ from, to })).toBe(subject);
+});
 
 function answered(subject: string, wrongBy = 0): HostRoutes {
   const routes = new HostRoutes('c.host.a.wire');

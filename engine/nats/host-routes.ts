@@ -6,6 +6,7 @@
  */
 
 import { randomInt } from 'node:crypto';
+import type { WireMessage } from '../../protocol/message.ts';
 import { isOfAnyTransport } from './inboxes.ts';
 
 /** The last token of the subject on which a transport takes frames for any of its actors. */
@@ -21,6 +22,15 @@ export function unguessableNumber(): number {
 /** Returns whether a subject is where the transport of any host takes bundles. */
 export function isBundleSubject(subject: string, ownInbox: string): boolean {
   return subject.endsWith(`.${bundleToken}`) && isOfAnyTransport(subject, ownInbox);
+}
+
+/**
+ * Returns the subject for a message to another host. A host with only nodes may publish to the networks of other nodes,
+ * but not to their pods, so the packets between pods take that subject.
+ */
+export function subjectOf({ from, to }: Pick<WireMessage, 'from' | 'to'>): string {
+  const node = /^[^.]+\.node\.[^.]+(?=\.pod\.)/.exec(to)?.[0];
+  return node !== undefined && from.split('.', 2)[1] === 'node' ? `${node}.network` : to;
 }
 
 /** The routes that one transport has learned. */

@@ -16,7 +16,7 @@ import { FlushBatch } from './flush-batch.ts';
 import { FragmentReassembly } from './fragment-reassembly.ts';
 import { BROADCAST, BROADCAST_FRAGMENT, FRAGMENT, FrameError, LOCATE, readFragment, readFrameHeader } from './frame.ts';
 import { GroupMembers } from './group-members.ts';
-import { bundleToken, HostRoutes } from './host-routes.ts';
+import { bundleToken, HostRoutes, subjectOf } from './host-routes.ts';
 import { isTransportInbox } from './inboxes.ts';
 import { lingerMsOf } from './lingering.ts';
 import { LossCounter, type LossReason } from './loss-counter.ts';
@@ -218,7 +218,10 @@ export class NatsTransport implements Transport {
   send(envelope: WireMessage): void {
     if (this.#sendQueue.isBlocked(envelope)) return;
     if (envelope.type === 'packet.forward') this.#packetAt = this.#client.clock.now();
-    this.#batch.add(envelope, envelope.role === PUBLISHED ? undefined : this.#routes.find(envelope.to));
+    this.#batch.add(
+      envelope,
+      envelope.role === PUBLISHED ? undefined : (this.#routes.find(envelope.to) ?? subjectOf(envelope)),
+    );
     if (this.#batch.count >= batchEnvelopesMax) this.flush();
     else if (!this.#isFlushing) this.#flushWithin(this.lingers ? lingerMsOf(envelope) : 0);
   }

@@ -19,7 +19,7 @@ import {
   splitIntoFragments,
   writeFrameHeader,
 } from './frame.ts';
-import { isBundleSubject } from './host-routes.ts';
+import { isBundleSubject, subjectOf } from './host-routes.ts';
 import type { LossCounter } from './loss-counter.ts';
 import type { SendWindow } from './send-window.ts';
 
@@ -100,8 +100,9 @@ export class SendQueue {
   send(frame: OutgoingFrame): void {
     const { envelopes, isShared, isBroadcast } = frame;
     const { to } = envelopes[0] as WireMessage;
+    const isDirect = envelopes.every((one) => one.to === to && (isBroadcast || subjectOf(one) === to));
     const member = isShared && !isBroadcast ? this.#options.chooseMember(to) : undefined;
-    const subject = member ?? (envelopes.every((one) => one.to === to) ? to : frame.subject);
+    const subject = member ?? (isDirect ? to : frame.subject);
     if (!subjectPattern.test(subject)) {
       this.#options.losses.add('cannot be sent', envelopes.length, `"${subject}" is not a valid subject`);
       return;

@@ -58,7 +58,7 @@ export const ipcCalls: ProcessCalls = {
   },
   shmctl(k, id, given, at) {
     const command = given & 0xff;
-    const segment = find(k, 'memory', id, false);
+    const segment = find(k, 'memory', id, command <= commands.set ? undefined : false);
     const attached = (segment.memory as SharedMemory).references - Number(!segment.isRemoved);
     if (command === commands.describe)
       describe(k, segment, at, [segment.size, 0, 0, 0, segment.creator, attached, 0, 0]);
@@ -71,7 +71,7 @@ export const ipcCalls: ProcessCalls = {
   semtimedop: operate,
   semctl(k, id, number, given, at) {
     const command = given & 0xff;
-    const set = find(k, 'semaphores', id, command >= commands.setValue);
+    const set = find(k, 'semaphores', id, command <= commands.set ? undefined : command >= commands.setValue);
     const { semaphores } = set;
     const meant = () => semaphores[number] ?? fail('Invalid argument');
     const change = (semaphore: IpcObject['semaphores'][number], value: number) => {
@@ -116,12 +116,14 @@ function open(k: ProcessKernel, kind: Kind, key: number, size: number, flags: nu
 }
 
 /** A segment that is removed lasts as long as it is attached. */
-function find(k: ProcessKernel, kind: Kind, id: number, isWritten: boolean): IpcObject {
+function find(k: ProcessKernel, kind: Kind, id: number, isWritten: boolean | undefined): IpcObject {
   const { table, user } = k;
   const found = table.ipc.get(id | 0);
   if (found?.isRemoved && !found.memory?.references) table.ipc.delete(found.id);
   if (found === undefined || !table.ipc.has(found.id) || kindOf(found) !== kind)
     fail(k.resumed ? 'Identifier removed' : 'Invalid argument');
+  // Removing it or changing its mode depends only on its owner.
+  if (isWritten === undefined) return found;
   const bits = found.mode >> (found.uid === user.uid ? 6 : user.groups.includes(found.gid) ? 3 : 0);
   return bits & (isWritten ? 2 : 4) || user.uid === 0 ? found : fail('Permission denied');
 }

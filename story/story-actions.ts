@@ -36,3 +36,8 @@ export function namesDeletedBy({ delete: deleted = [] }: StoryAction): string[] 
 export function allActions({ story = [] }: Story): [YamlPath, StoryAction][] {
   return nestedActions(story, ['story']);
 }
+
+/** Returns whether the steps of a story do more than wait and show. */
+export function hasActions(story: Story): boolean {
+  return allActions(story).some(([, act]) => actionNamesIn(act).some((name) => name !== 'show'));
+}

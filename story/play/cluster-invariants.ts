@@ -180,8 +180,8 @@ export class ClusterInvariants implements RunObserver {
     for (const { name, what } of missing) this.#reporterOf(name, engine).violated(what);
   }
 
-  /** Adds the results to the outcome of a story. It passes only where all invariants held. */
-  addResults(outcome: RunOutcome): RunOutcome {
+  /** Adds the results to the outcome of a story. It passes only where all invariants held. A calm run has no actions. */
+  addResults(outcome: RunOutcome, isCalm = false): RunOutcome {
     const tried = [...this.checked.values()].filter((times) => times > 0).length;
     const violations = [...this.violations];
     // Each kind of call must have succeeded, even if a lasting fault has kept the recovery from being checked.
@@ -206,7 +206,7 @@ export class ClusterInvariants implements RunObserver {
     const warnings: RunWarning[] = [
       ...(outcome.warnings ?? []),
       ...(outcome.passed && stopped.length > 0 ? [{ name: 'component-down', text } as const] : []),
-      ...(passed ? this.clients.findWarnings() : []),
+      ...(passed ? this.clients.findWarnings(isCalm) : []),
       ...histories.flatMap(({ undecided }) => (undecided === undefined ? [] : warnOfUndecided(undecided))),
       ...outages.flatMap(({ warning }) => warning ?? []),
     ];

@@ -21,7 +21,7 @@ import {
 } from '../../../story/search/searched-story.ts';
 import { workloadsOf } from '../../../story/search/story-workloads.ts';
 import { packageFolder } from '../../../story/shipped-experiments.ts';
-import { actionNamesIn, allActions } from '../../../story/story-actions.ts';
+import { hasActions } from '../../../story/story-actions.ts';
 import { runOnce } from '../trial/run-once.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import { warnOfDroppedClients, warnOfDroppedExpectations } from './dropped-parts.ts';
@@ -94,10 +94,6 @@ export function checkSubjects({ file, preparedStory }: BaseStory, calm: Trial): 
   if (missingIn(calm).length === 0) return;
   const run = hasActions(story) ? runOnce(preparedStory, silentReporter, { isWatched: false }).outcome : calm;
   requireSubjects(file, story, missingIn(run ?? calm));
-}
-
-function hasActions(story: Story): boolean {
-  return allActions(story).some(([, act]) => actionNamesIn(act).some((name) => name !== 'show'));
 }
 
 /**

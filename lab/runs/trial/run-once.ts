@@ -19,6 +19,7 @@ import { newRun, type StoryRun } from '../../../story/play/play-story.ts';
 import { combineObservers, type RunObserver } from '../../../story/play/run-observer.ts';
 import type { RunReporter } from '../../../story/play/run-reporter.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { hasActions } from '../../../story/story-actions.ts';
 import type { SteeredRun } from './nemesis.ts';
 
 /** The result of a run. */
@@ -97,7 +98,8 @@ export function runOnce(
       saver?.(ms);
     };
     const played = run.playToEnd(beforePass, readiness?.beforeSteps);
-    const outcome = invariants?.addResults(played) ?? withoutInvariants(played, story.story);
+    const outcome =
+      invariants?.addResults(played, !steer && !hasActions(story.story)) ?? withoutInvariants(played, story.story);
     return { outcome, error: undefined, fingerprint: outcome.fingerprint };
   } catch (error) {
     return { outcome: undefined, error, fingerprint: fingerprintObserver.fingerprint };

@@ -160,8 +160,12 @@ export class ClientRuns {
     return [...this.runs.values()].flatMap((run) => (this.isShared ? [] : run.judgeWholeHistory()));
   }
 
-  findWarnings(): RunWarning[] {
-    const ofRules = [...this.rules.values()].flatMap((rule) => rule.findWarnings());
+  /** `isCalm` says that the run had no fault and no step that changed anything. */
+  findWarnings(isCalm = false): RunWarning[] {
+    const ofRules = [...this.rules.values()].flatMap((rule) => [
+      ...rule.findWarnings(),
+      ...(isCalm ? rule.findErrors() : []),
+    ]);
     return [...[...this.runs.values()].flatMap((run) => run.findWarnings(this.#contextOf(run))), ...ofRules];
   }
 

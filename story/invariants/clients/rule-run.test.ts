@@ -41,6 +41,17 @@ test('each action must be answered once more after the story, and then the check
   expect(run.evidence).toEqual({ ...counts, actions: { checks: 1 } });
 });
 
+test('actions that throw are counted for a run without faults, and refusals are not', () => {
+  const { run, call } = start('buy');
+  call('buy', 1);
+  call('buy', 2, refused);
+  expect(run.findErrors()).toEqual([]);
+  call('buy', 3, lost);
+  call('buy', 4, { error: '500' });
+  const text = '2 of 4 actions threw or timed out without any fault. The first was buy 3, unknown: timeout';
+  expect(run.findErrors()).toEqual([{ name: 'outage', text }]);
+});
+
 test('a set-up that fails, and a container that ends, leave the rule unchecked', () => {
   const { run, call } = start('buy');
   call('setup', 0, lost);

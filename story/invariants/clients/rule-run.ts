@@ -110,6 +110,15 @@ export class RuleRun {
     return last === undefined ? [] : [{ name: 'never-done', text }];
   }
 
+  /** Returns a warning if actions have thrown or timed out, for a run in which nothing has disturbed them. */
+  findErrors(): RunWarning[] {
+    const [first, ...others] = this.ended.filter(({ result }) => result === 'unknown');
+    if (first === undefined) return [];
+    const count = `${others.length + 1} of ${this.ended.length} actions`;
+    const text = `${count} threw or timed out without any fault. The first was ${first.what}, ${first.outcome}`;
+    return [{ name: 'outage', text }];
+  }
+
   get evidence(): ClientEvidence {
     const count = (result: EndedAction['result']) => this.ended.filter((one) => one.result === result).length;
     const counts = { succeeded: count('succeeded'), failed: count('failed'), unknown: count('unknown') };

@@ -14,9 +14,12 @@ export const typeScriptPattern = /(?<!\.d)\.([cm]?ts|[jt]sx)$/;
 export const importPattern =
   /(\bfrom\s?|\bimport\s?|\b(?:import|require|require\.resolve)\(\s{0,80})(['"])([^'"\n]{1,300})\2/g;
 const typeImportPattern = /\b(?:import|export) type\b[^'";]{0,2000}from\s?['"][^'"\n]{1,300}['"]/g;
+/** The types in JSDoc, such as that of a rule, which names Troupe itself. */
+const commentTypePattern = /(?<=\* )@(?:import [^*\n]{0,300}|\w{1,20} \{[^}\n]{0,300}\})/g;
 
 export function specifiersIn(text: string): string[] {
-  return [...text.replace(typeImportPattern, '').matchAll(importPattern)].map(([, , , specifier = '']) => specifier);
+  const code = text.replace(typeImportPattern, '').replace(commentTypePattern, '');
+  return [...code.matchAll(importPattern)].map(([, , , specifier = '']) => specifier);
 }
 
 /** Returns the package that a specifier names, if it names one. */

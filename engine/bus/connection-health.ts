@@ -23,6 +23,9 @@ import { idleTimeoutUs, keepAliveUs, streamEnd, streamKeepAlive } from './stream
 /** µs after which a ping is sent again, as TCP would. It is also the least time that a ping gets for its answer. */
 const pingAgainUs = 2_000_000;
 
+/** What the engine logs in the name of a client whose connection it closes. */
+export const connectionLostLine = 'http2: client connection lost';
+
 /** Records what a message that has arrived in a process says about its connection. */
 export function recordRead(
   core: EngineCore,
@@ -140,7 +143,7 @@ class HealthCheck implements ScheduledTask {
     }
     if (this.hasPinged && core.nowUs >= closeUs) {
       connection.isChecked = false;
-      core.recorder?.logged?.(root.address, 'warn', 'http2: client connection lost', { server }, core.nowMs);
+      core.recorder?.logged?.(root.address, 'warn', connectionLostLine, { server }, core.nowMs);
       ejectMember(root, group.subject, server, core.nowUs);
       resetConnection(core, connection, 'silent');
       return;

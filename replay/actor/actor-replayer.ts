@@ -216,8 +216,12 @@ export class ActorReplayer {
 
   /** Takes back a recorded line that its host has logged in its name, unless the actor has logged it itself. */
   withdrawLine(line: LineLogged): void {
-    if (this.actor?.outputs.some((output) => isSame(line, output))) return;
-    this.#recorded = this.#recorded.filter((record) => record !== line);
+    if (!this.hasLogged(line)) this.#recorded = this.#recorded.filter((record) => record !== line);
+  }
+
+  /** Returns whether the actor has logged a line itself, in its last step. */
+  hasLogged(line: LineLogged): boolean {
+    return this.actor?.outputs.some((output) => isSame(line, output)) ?? false;
   }
 
   /** Handles the end of a child. That is its own output only if it has stopped the child, and that had not ended before. */

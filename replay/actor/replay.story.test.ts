@@ -5,17 +5,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { externalMachine } from '../../cluster/cluster-part.ts';
+import { singleControlPlane } from '../../cluster/cluster-spec.ts';
 import { actorDefinitions } from '../../cluster/components.ts';
 import { setUpCluster } from '../../cluster/set-up.ts';
+import { connectionLostLine } from '../../engine/bus/connection-health.ts';
 import { Engine } from '../../engine/engine.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import type { ObjectCreate } from '../../protocol/messages/api.ts';
 import { clientAddress } from '../../protocol/subjects.ts';
-import type { TraceLevel } from '../../protocol/trace/records.ts';
+import type { TraceLevel, TraceRecord } from '../../protocol/trace/records.ts';
 import { RunRecorder } from '../../trace/run-recorder.ts';
 import { TraceFile } from '../../trace/trace-file.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { TraceRecorder } from '../../trace/trace-recorder.ts';
+import { LiveRun } from '../incident/testing/live-run.ts';
 import { castWith, recordShortRun, smallCluster } from '../rerun/testing/short-run.ts';
 import type { OutputDifference } from './actor-replayer.ts';
 import { TraceReplay } from './replay.ts';
@@ -65,6 +68,23 @@ test('the replay equals the record for every actor of a host that crashed and st
   const { differences, players } = replay();
   expect(differences).toEqual([]);
   expect(players.reduce((sum, { equalOutputs }) => sum + equalOutputs, 0)).toBeGreaterThan(500);
+});
+
+test('the replay equals the record for a client whose silent connection its host has closed', () => {
+  const run = new LiveRun({ controlPlane: { ...singleControlPlane, apiserver: 2 } });
+  run.record(path);
+  run.engine.crash('c.node.b-1.kubelet');
+  run.engine.restart('c.node.b-1.kubelet');
+  run.engine.runFor(3000);
+  run.engine.addMessageFault({ to: 'c.node.b-1.kubelet.>' }, 'drop');
+  run.engine.addMessageFault({ from: 'c.master.>', to: 'c.node.b-1.kubelet' }, 'drop');
+  run.finish(50_000);
+  using reader = new TraceReader(path);
+  const isLost = (record: TraceRecord) => record.what === 'line.logged' && record.message === connectionLostLine;
+  expect([...reader.records()].some(isLost)).toBe(true);
+  const { differences, players } = replay((address) => address === 'c.node.b-1.kubelet');
+  expect(players[0]?.equalOutputs).toBeGreaterThan(3);
+  expect(differences).toEqual([]);
 });
 
 describe('an actor with changed code', () => {

@@ -6,6 +6,7 @@
  */
 
 import type { Components } from '../../cluster/components.ts';
+import { connectionLostLine } from '../../engine/bus/connection-health.ts';
 import { streamEnd } from '../../engine/bus/stream-control.ts';
 import { CONTROL } from '../../engine/core/envelope.ts';
 import type { ClockState } from '../../engine/core/machines.ts';
@@ -93,6 +94,8 @@ export class TraceReplay {
         this.#beginStep(record, record.address)?.fire(record, this.#options.pauseEnds ?? this.#pauseEnds);
         return;
       case 'line.logged':
+        // The host checks an actor's connection, between the actor's steps.
+        if (record.message === connectionLostLine && !this.replayers.get(record.address)?.hasLogged(record)) return;
         if (record.message === leftOutLine) this.replayers.get(record.address)?.forgetState();
         if (record.level === 'error') this.#lastError.set(record.host, record);
         this.replayers.get(record.address)?.recordOutput(record);

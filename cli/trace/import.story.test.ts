@@ -11,6 +11,7 @@ import { faultCatalog, faultKinds } from '../../faults/kinds/fault-catalog.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { LiveRun } from '../../replay/incident/testing/live-run.ts';
 import { playImported } from '../../replay/incident/trace-import.ts';
+import { projectImageText } from '../../story/project-paths.ts';
 import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 import { importTraceFile } from './import.ts';
@@ -22,6 +23,20 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const podsOf = ({ kubectl }: LiveRun) => kubectl.list<Pod>('pods');
 const apply = ({ kubectl }: LiveRun, object: object) => kubectl.apply(object as KubernetesObject);
+
+test('the import and the proof say that the programs of a project do not run in the story', async () => {
+  const run = new LiveRun({ images: [{ image: 'nginx', about: projectImageText, workload: { ports: [80] } }] });
+  run.deploy('web', 1);
+  run.record(at('project.troupe'));
+  run.sendTraffic('http://web/', 2);
+  run.engine.runFor(2_000);
+  run.fault({ kind: 'crash', whom: podsOf(run)[0]?.spec.nodeName ?? '' }, 5_000);
+  run.finish(1_000);
+  await runTroupe(['import', at('project.troupe'), '-o', folder]);
+  expect(output.out).toMatch(/^different +the real programs of nginx do not run in the story/m);
+  await runTroupe(['trace', 'why', at('project.troupe'), '--prove']);
+  expect(output.out).toContain('Your real programs do not run in the reconstruction');
+});
 
 describe('an incident under traffic', () => {
   const trace = at('incident.troupe');

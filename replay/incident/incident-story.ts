@@ -8,7 +8,7 @@ import { workloadOf } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.t
 import type { Pod } from '../../protocol/objects.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
-import { listNames } from '../../protocol/text/lists.ts';
+import { joinNames, listNames } from '../../protocol/text/lists.ts';
 import { fromRfc3339, toRfc3339 } from '../../protocol/time.ts';
 import type { ChangeLine } from '../../story/changes/change-line.ts';
 import type { Step } from '../../story/format/step.ts';
@@ -18,6 +18,7 @@ import { describePlaceholders } from '../../story/import/placeholder-objects.ts'
 import { type ObjectVersion, SkippedObjects } from '../../story/import/recording.ts';
 import { parseStory } from '../../story/parse-story.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
+import { projectImageText } from '../../story/project-paths.ts';
 import { writtenRateOf } from '../../story/traffic-rate.ts';
 import { formatMs, parseMs } from '../../story/value-formats.ts';
 import { clientChangesOf, type TimedStep } from './client-changes.ts';
@@ -96,9 +97,12 @@ export function storyOfIncident(incident: Incident, course: RunCourse, target: S
 
   const caveats: Caveat[] = [
     ...describeLacks(incident, unattributed).map((text) => ({ kind: 'lacks', text }) as const),
-    ...[...differences, ...describePlaceholders(placeholders), ...describeStart(incident)].map(
-      (text) => ({ kind: 'different', text }) as const,
-    ),
+    ...[
+      ...differences,
+      ...describePlaceholders(placeholders),
+      ...describeStart(incident),
+      ...describeModels(incident),
+    ].map((text) => ({ kind: 'different', text }) as const),
     ...skipped.lines.map((text) => ({ kind: 'left out', text }) as const),
     // Each host records its own part of a fault, in the same words.
     ...[...new Set(faults.flatMap(({ what, problem }) => (problem ? [`${what}: ${problem}`] : [])))].map(
@@ -224,6 +228,15 @@ function settlingMs({ changes }: Incident): number {
 function describeStart({ changes }: Incident): string[] {
   const hasPods = changes.some(({ atMs, object }) => atMs < 0 && object?.kind === 'Pod');
   return hasPods ? ['the pods that ran when the trace began start anew, with empty memory and volumes'] : [];
+}
+
+/** Says which real programs a story lacks. It has no `compose` and no `clients`, and so none of their images. */
+export function describeModels({ header }: Pick<Incident, 'header'>): string[] {
+  const names = header.cluster.images.flatMap(({ image, about }) => (about === projectImageText ? image : []));
+  if (names.length === 0) return [];
+  return [
+    `the real programs of ${joinNames(names)} do not run in the story; models answer in their place, so a failure that needs your code will be missing`,
+  ];
 }
 
 function describeLacks({ header, objects, changes, hosts, flows }: Incident, unattributed: number): string[] {

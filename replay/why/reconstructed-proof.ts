@@ -20,7 +20,11 @@ export interface Reconstruction {
   readonly failed: FailedRequests;
   /** By how many ms all its times are later than those of the trace. */
   readonly leadMs: number;
+  /** Whether models stand in for real programs of the trace. */
+  readonly hasModels?: boolean;
 }
+
+export const modelsNote = 'Your real programs do not run in the reconstruction: models answer in their place.';
 
 /** An incident with what a reconstruction says about it. Its times and names are those of the trace. */
 export interface ReconstructedAnswer extends TestedAnswer {
@@ -44,7 +48,7 @@ function hasFailure(recorded: number, reconstructed: number): boolean {
 }
 
 /** Returns a function that tests an incident of a trace. That function can throw ReplayDivergedError. */
-export function reconstructionTester(recorded: FailedRequests, { run, failed, leadMs }: Reconstruction) {
+export function reconstructionTester(recorded: FailedRequests, { run, failed, leadMs, hasModels }: Reconstruction) {
   const untilMs = (failed.all.at(-1)?.endedMs ?? 0) + 1000;
   const budget = new RerunBudget(new InputReruns(run, failed), untilMs, { isUnlimited: true });
   const originalOf = (events: readonly OutsideEvent[]) => findOriginal(recorded, nameEvents(events), leadMs);
@@ -65,7 +69,10 @@ export function reconstructionTester(recorded: FailedRequests, { run, failed, le
       hasFailure: hasFailure(own.size, alike.size),
     };
     const linesOf = (texts: readonly string[]) =>
-      [...texts, describeReconstruction(reconstruction)].map((text) => ({ code: 'rerun' as const, text }));
+      [...texts, describeReconstruction(reconstruction), ...(hasModels ? [modelsNote] : [])].map((text) => ({
+        code: 'rerun' as const,
+        text,
+      }));
     const sharedBy = ({ requests }: RequestIncident) => requests.filter((number) => alike.has(number)).length;
     const [counterpart] = failed.incidents().toSorted((a, b) => sharedBy(b) - sharedBy(a));
     if (counterpart === undefined || !reconstruction.hasFailure)

@@ -6,14 +6,14 @@ import type { Payload } from '../../protocol/messages/network.ts';
 import { ByteStream } from './byte-stream.ts';
 import { patienceMs } from './connection-log.ts';
 import type { Call } from './entries.ts';
-import type { Conversation, DecodedCall, DecodedCalls } from './protocols/decoder.ts';
+import type { Conversation, DecodedCall, DecodedCalls, DecodedRequest } from './protocols/decoder.ts';
 import { describeRequest, describeResponse, type HttpContent, http } from './protocols/http.ts';
 import { http2 } from './protocols/http2.ts';
 import { nats } from './protocols/nats.ts';
 import { describeBytes, hideCredentials } from './protocols/other-bytes.ts';
-import { postgres } from './protocols/postgres.ts';
+import { describePostgresBytes, postgres } from './protocols/postgres.ts';
 import { redis } from './protocols/redis.ts';
-import type { RecordedConnection, SentPacket, WholeCall } from './recorded-connection.ts';
+import type { RecordedConnection, SentPacket, Side, WholeCall } from './recorded-connection.ts';
 import type { ValueWords } from './value-words.ts';
 
 /** A call, and the number of its record. */
@@ -74,9 +74,16 @@ function bytesOf(
   serverStart: number,
 ): readonly OrderedCall[] {
   const { client, server, words } = conversation;
-  const sent = describeBytes(client, clientStart, server, words).map((request) => ({ request, expectsAnswer: false }));
+  const inWords = (side: Side, bytes: DecodedRequest) => ({
+    ...bytes,
+    text: describePostgresBytes(conversation, side, bytes) ?? bytes.text,
+  });
+  const sent = describeBytes(client, clientStart, server, words).map((bytes) => ({
+    request: inWords('client', bytes),
+    expectsAnswer: false,
+  }));
   const received = describeBytes(server, serverStart, client, words).map((bytes) => ({
-    answer: { ...bytes, isError: false },
+    answer: { ...inWords('server', bytes), isError: false },
     expectsAnswer: false,
   }));
   return [...sent, ...received].map((call) => callOf(connection, conversation, 'bytes', call, false));

@@ -34,8 +34,13 @@ const finalZeros: Readonly<Record<string, number>> = { C: 1, A: 1, E: 2, N: 2 };
 const headerBytes = 5;
 
 /** Returns the messages from an offset on, up to the first that is incomplete or has none of the types. */
-export function splitMessages(stream: ByteStream, offset: number, types: string): readonly PostgresMessage[] {
-  const all = bufferOf(stream);
+export function splitMessages(
+  stream: ByteStream,
+  offset: number,
+  types: string,
+  limit?: number,
+): readonly PostgresMessage[] {
+  const all = bufferOf(stream).subarray(0, limit);
   const messages: PostgresMessage[] = [];
   for (let start = offset; start + headerBytes <= all.length;) {
     const type = String.fromCharCode(all[start] as number);

@@ -54,6 +54,11 @@ export class PostgresSession {
     const last = answers.at(-1);
     const text = last?.type === 'E' ? describeNotice(this.#conversation.words, last) : 'ready';
     this.calls.push({ request: startup, answer: last && answerOf(last, last, text), expectsAnswer: true });
+    this.readStatements();
+  }
+
+  /** Reads the messages of a session that has begun earlier. @throws RangeError at a malformed message */
+  readStatements(): void {
     for (; this.clientCount < this.#client.length; this.clientCount++)
       this.#handle(this.#client[this.clientCount] as PostgresMessage);
     this.#showPendingFailure();

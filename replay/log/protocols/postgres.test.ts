@@ -185,3 +185,11 @@ test('an answer is in a transaction unless the server is idle after it', () => {
   const marks = entries.flatMap((one) => (one.kind === 'call' ? [one.answer?.isInTransaction] : []));
   expect(marks).toEqual([undefined, true, true, undefined]);
 });
+
+test('statements and results are readable after missing records too, each in a line of its own', () => {
+  const turns = [
+    ask(parse({ text: 'select $1' }), bind({ values: ['7'] }), execute(), sync()),
+    tell(parsed, bound, row('7'), tag('SELECT 1'), ready),
+  ];
+  expect(recordsOf(login).loseRecords().write(turns).calls().slice(1)).toEqual(['select $1 [7]', '→ SELECT 1']);
+});

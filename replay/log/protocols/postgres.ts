@@ -1,9 +1,10 @@
 /** Recognises PostgreSQL's protocol by the client's first message, and reads the start of a session. */
 
 import type { ValueWords } from '../value-words.ts';
-import type { Conversation, DecodedCall, DecodedCalls, ProtocolDecoder } from './decoder.ts';
-import { FieldReader, type PostgresMessage, splitMessages } from './postgres-messages.ts';
+import type { ByteRange, Conversation, DecodedCall, DecodedCalls, ProtocolDecoder } from './decoder.ts';
+import { FieldReader, type PostgresMessage, serverFields, splitMessages } from './postgres-messages.ts';
 import { PostgresSession } from './postgres-session.ts';
+import { describeNotice } from './postgres-words.ts';
 import { bufferOf } from './stream-buffer.ts';
 
 /** What a first message has in place of the protocol's version. */
@@ -58,6 +59,30 @@ function decodeFrom(conversation: Conversation, start: number, serverStart: numb
     clientEnd: isInPassword ? client.length : clientEnd,
     serverEnd: serverMessages[session.serverCount - 1]?.end ?? serverStart,
   };
+}
+
+/** Describes bytes from the middle of a session, if they are whole messages with a statement or a result. */
+export function describePostgresBytes(
+  conversation: Conversation,
+  side: 'client' | 'server',
+  { start, end }: ByteRange,
+): string | undefined {
+  const { words } = conversation;
+  const messages = splitMessages(conversation[side], start, side === 'client' ? clientTypes : serverTypes, end);
+  if (messages.at(-1)?.end !== end) return undefined;
+  const resultOf = (message: PostgresMessage) => {
+    if (message.type === 'E') return describeNotice(words, message);
+    return message.type === 'C' ? words.text(serverFields('C', message).text) : [];
+  };
+  try {
+    if (side === 'server') return messages.flatMap(resultOf).join('; ') || undefined;
+    const session = new PostgresSession(conversation, messages, []);
+    session.readStatements();
+    return session.calls.flatMap(({ request }) => request?.text ?? []).join('; ') || undefined;
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
 }
 
 /** Marks the answers after which the server's next ReadyForQuery has another status than idle. */

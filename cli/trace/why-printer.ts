@@ -3,6 +3,7 @@
 import { answerLines, claimLines, partLines, sentencesOf } from '../../protocol/reasons/answer-lines.ts';
 import type { Cause, CauseChain, FailedClaim } from '../../protocol/reasons/cause.ts';
 import { plural } from '../../protocol/text/counts.ts';
+import { keepLines, withoutRepeatedQuotes } from '../../replay/why/answers.ts';
 import type { SettingsAnswer } from '../../replay/why/settings/setting-words.ts';
 import { printLine, terminalOutput } from '../shared/terminal.ts';
 
@@ -12,15 +13,21 @@ const headlinesMax = 3;
 export class AnswerPrinter {
   readonly #width = terminalOutput().width;
   readonly #printed = new Set<string>();
+  readonly #answers: CauseChain[] = [];
 
-  /** Prints an answer below its claims, without the observations that an earlier one has. `finish` must follow. */
+  /** Prints an answer below its claims, without the quotations and observations that an earlier one has. `finish` must follow. */
   print(answer: CauseChain, claims: readonly FailedClaim[] = []): void {
     for (const line of claims.flatMap((claim) => claimLines(claim, this.#width))) printLine(line);
     const isFresh = ({ text }: Cause) => !this.#printed.has(text);
     const { difference = [], seen = [] } = answer;
-    const fresh = { ...answer, difference: difference.filter(isFresh), seen: seen.filter(isFresh) };
+    const fresh = {
+      ...withoutRepeatedQuotes(answer, this.#answers),
+      difference: keepLines(difference, isFresh),
+      seen: seen.filter(isFresh),
+    };
     for (const line of answerLines(fresh, this.#width)) printLine(line);
     for (const sentence of sentencesOf(answer)) this.#printed.add(sentence);
+    this.#answers.push(answer);
   }
 
   /** Ends an answer, with its settings if they were tried. */

@@ -88,15 +88,40 @@ export function answer(facts: RunFacts, atMs: number, headline: string, ...parts
   return { ...answerOf(headline, followed, atMs), fromMs: atMs };
 }
 
-/** Makes one answer of those that differ only in the claims that they repeat, and quotes an exception only once. */
+/** Makes one answer of those that differ only in the claims that they repeat, and quotes everything only once. */
 export function joinAlike<Answer extends WhyAnswer>(answers: readonly Answer[]): Answer[] {
   const keyOf = (answer: Answer) => (answer.isOnlyClaim ? sentencesOf(answer).slice(1).join('\n') : answer);
   const joined = [...Map.groupBy(answers, keyOf).values()].map(([first, ...others]) =>
     others.length === 0 ? first! : { ...first!, claims: [first!, ...others].flatMap(({ claims = [] }) => claims) },
   );
-  const isQuoted = ({ exception: [line] = [] }: Answer, i: number) =>
-    line !== undefined && joined.slice(0, i).some(({ exception }) => exception?.[0]?.text === line.text);
-  return joined.map((answer, i) => (isQuoted(answer, i) ? { ...answer, exception: [] } : answer));
+  return joined.map((answer, i) => withoutRepeatedQuotes(answer, joined.slice(0, i)));
+}
+
+/** Leaves out the exception, the request and the lines of the log that earlier answers quote. */
+export function withoutRepeatedQuotes<Answer extends CauseChain>(
+  answer: Answer,
+  earlier: readonly CauseChain[],
+): Answer {
+  // How often an entry has come depends on the period of each answer.
+  const keyOf = ({ text }: Cause) => text.replace(/ {2}\([\d,]+ like it .*\)$/, '');
+  const told = new Set(
+    earlier.flatMap(({ exception = [], request = [], log = [] }) => [...exception, ...request, ...log].map(keyOf)),
+  );
+  const isTold = (link: Cause) => told.has(keyOf(link));
+  const { exception = [], request = [], log = [] } = answer;
+  return {
+    ...answer,
+    ...(exception.slice(0, 1).some(isTold) && { exception: [] }),
+    ...(request.length > 0 && request.every(isTold) && { request: [] }),
+    ...(log.some(isTold) && { log: keepLines(log, (link) => !isTold(link)) }),
+  };
+}
+
+/** Filters the lines of a part. The one that counts further lines stays only below another. */
+export function keepLines<Link extends Cause>(links: readonly Link[], isKept: (link: Link) => boolean): Link[] {
+  const isCount = ({ code, topic }: Link) => code === 'log' && topic === 'more';
+  const kept = links.filter((link) => isCount(link) || isKept(link));
+  return kept.every(isCount) ? [] : kept;
 }
 
 /** The moments of a period at which a wait is looked at. */

@@ -2,9 +2,11 @@
 
 import { expect, test } from 'vitest';
 import type { Call, ConnectionChange, LogEntry } from '../../log/entries.ts';
+import { answerOf } from '../answers.ts';
 import type { ContainerRun } from '../facts/process-courses.ts';
 import { RunFacts } from '../facts/run-facts.ts';
 import type { Try } from '../facts/try-log.ts';
+import { type Symptom, withEvidence } from '../symptoms/symptom.ts';
 import { type EvidenceScope, findEvidence, quoteRequest } from './program-evidence.ts';
 
 const at = (name: string) => `c.node.a.pod.${name}.container.main`;
@@ -117,6 +119,22 @@ test('what a healthy run lacks after the trigger is a difference', () => {
   });
 });
 
+test('the count of further lines is no difference by itself', () => {
+  const facts = factsOf([...'abcdefghi'].map((text) => line(11_000, text)));
+  expect(Object.keys(partsOf(facts, { triggerMs: 12_000, healthy: [factsOf([])] }))).toEqual(['log']);
+});
+
+test('the log begins at the first fault, and not with a workload that has started late', () => {
+  const facts = factsOf([line(5000, 'usual error'), line(21_000, 'new error')]);
+  const events = [
+    { kind: 'change', what: 'create pods/clients', atMs: 3000, momentMs: 3000 },
+    { kind: 'fault', what: 'crash db', atMs: 20_000, momentMs: 20_000 },
+  ];
+  Object.defineProperty(facts.events, 'all', { value: events });
+  const symptom = { answer: answerOf('', []), onsetMs: 30_000, toMs: 30_000 } as Symptom;
+  expect(withEvidence(facts, symptom).log?.map(({ text }) => text)).toEqual(['0:21.0 api  | new error']);
+});
+
 test('eight kinds of lines are shown: complaints first, and some of each workload', () => {
   const many = [...'abcdefghi', 'error'].map((text) => line(11_000, text));
   const { log } = partsOf(factsOf([...many, line(11_000, 'z', 'db')]));
@@ -200,7 +218,10 @@ test.each<[string, LogEntry[], Partial<EvidenceScope>, string[] | undefined]>([
 
 test("a violation shows its last two calls, and the last call before it was found, but not Troupe's own", () => {
   const calls = [1, 2, 3, 4].map((i) => call(10_000 * i, `GET /${i}`, 'OK', ofUser));
-  const facts = factsOf([...calls, call(40_020, 'POST /check', 'OK', { ...ofUser, server: user })]);
+  const ofScript = { ...ofUser, ip: '127.0.0.1', port: 7070 };
+  const start = { ...refused(10_500), ...ofScript, server: undefined };
+  const facts = factsOf([start, ...calls, call(40_020, 'POST /check', 'OK', { ...ofScript, server: user })]);
+  facts.processes.programs.add(user);
   facts.processes.clients.add(user);
   const clientCalls = calls
     .slice(0, 3)

@@ -70,7 +70,8 @@ export function findEvidence(facts: RunFacts, scope: EvidenceScope): Evidence | 
   const chosen = chooseKinds(facts, rest);
   const lines = chosen.map((alike) => quote(facts, alike[0], { after: repeatsOf(alike) }));
   // Until the trigger, a healthy run is the same run, so what came before it is no difference.
-  const sharedCount = healthy.length > 0 ? chosen.filter(([first]) => first.atMs < triggerMs).length : Infinity;
+  const earlyCount = chosen.filter(([first]) => first.atMs < triggerMs).length;
+  const sharedCount = healthy.length > 0 && earlyCount < chosen.length ? earlyCount : Infinity;
   const hasWay = shown.some((entry) => isOfProgram(facts, entry));
   if (!hasWay && crashed === undefined && lines.length === 0) return undefined;
   if (rest.length > lines.length) {
@@ -130,7 +131,7 @@ function findNews(facts: RunFacts, { sinceMs, triggerMs, toMs, failed, healthy =
 /** Leaves out how Troupe itself asks a rule for its actions and its check. */
 function entriesOf(facts: RunFacts): readonly LogEntry[] {
   const isInternal = (one: LogEntry) =>
-    one.kind !== 'line' && one.client === one.server && facts.processes.clients.has(one.client);
+    one.kind !== 'line' && facts.processes.isCallOfScript(one.client, one.ip, one.port);
   return facts.remember('entries', () => facts.log.entries().filter((one) => !isInternal(one)));
 }
 

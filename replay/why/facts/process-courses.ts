@@ -11,6 +11,7 @@ import {
 import type { NetworkSelf } from '../../../actors/node/network/state.ts';
 import { programOf } from '../../../actors/programs/process-plan.ts';
 import type { SavedActor } from '../../../engine/core/saved-actor.ts';
+import { adapterPort } from '../../../protocol/client-history.ts';
 import type { ProgramPanic } from '../../../protocol/evidence.ts';
 import type { ContainerInput, ProcessStatus, SignalSend } from '../../../protocol/messages/container.ts';
 import type { ForwardingRule, RulesApply } from '../../../protocol/messages/forwarding-rules.ts';
@@ -36,6 +37,8 @@ export interface ContainerRun extends Sighting {
   readonly input: ContainerInput;
   /** The ports that it has opened. */
   readonly ports: number[];
+  /** The ports that its program has closed, and when it opened each again. */
+  readonly closedPorts: (CausedEvent & { readonly port: number; untilMs: number })[];
   /** When it waited for the CPU. */
   readonly delays: (RequestNotes['cpu delayed'] & Sighting)[];
   /** When the kubelet began to stop it, when it got SIGTERM, and whether its node ran out of memory. */
@@ -104,6 +107,11 @@ export class ProcessCourses {
 
   get hasPrograms(): boolean {
     return this.programs.size > 0;
+  }
+
+  /** Returns whether Troupe itself calls the script of the clients there. To users, that is no request. */
+  isCallOfScript(client: string, host: string, port = adapterPort): boolean {
+    return this.clients.has(client) && host === '127.0.0.1' && port === adapterPort;
   }
 
   handleRecord(record: TraceRecord, atMs: number, origin: OutsideEvent | undefined): void {
@@ -180,7 +188,16 @@ export class ProcessCourses {
       const own = input as ContainerInput;
       const seen = this.#seen({ address, input: own }, atMs);
       const { name } = own.config;
-      const run: ContainerRun = { address, name, ...seen, input: own, ports: [], delays: [], busyTimes: [] };
+      const run: ContainerRun = {
+        address,
+        name,
+        ...seen,
+        input: own,
+        ports: [],
+        closedPorts: [],
+        delays: [],
+        busyTimes: [],
+      };
       const { program, node, executables, clients } = programOf(own.config, own.workload);
       if (clients !== undefined) this.clients.add(address);
       if (program ?? node ?? executables) {
@@ -201,8 +218,14 @@ export class ProcessCourses {
       if (run === undefined) return;
       if (type === 'port.listen') {
         run.listenedMs ??= atMs;
-        run.ports.push((body as { port: number }).port);
+        const { port } = body as { port: number };
+        run.ports.push(port);
+        for (const closed of run.closedPorts) if (closed.port === port) closed.untilMs = Math.min(closed.untilMs, atMs);
       } else run.ended ??= { ...this.#seen(run), origin, status: body as ProcessStatus };
+    } else if (type === 'port.close') {
+      const run = this.running.get(from);
+      const { port } = body as { port?: number };
+      if (port !== undefined) run?.closedPorts.push({ ...this.#seen(run), origin, port, untilMs: Infinity });
     } else if (type === 'signal.send') {
       const run = this.running.get(to);
       if (run === undefined || run.ended !== undefined) return;

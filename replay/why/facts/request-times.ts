@@ -113,6 +113,7 @@ export class RequestTimes {
     if (type !== 'packet.forward') return;
     const packet = body as Packet;
     const { payload, origin, flow, connection, exchange } = packet;
+    if (this.#processes.isCallOfScript(origin, packet.dst.ip, packet.dst.port)) return;
     if (payload.kind === 'open' && from === origin) this.#begunMs.set(flow, atMs);
     else if (payload.kind === 'request' && from === origin && connection !== undefined && !payload.ping) {
       const way = [origin, ...connection.way, connection.server];

@@ -203,6 +203,7 @@ export class TryLog {
   #handleFailure(client: string, note: RequestNotes['request failed'], atMs: number): void {
     const failed = this.#tryOf(client, note, atMs, 0);
     this.last = failed;
+    if (this.#processes.isCallOfScript(client, note.host, failed.hops[0]?.port)) return;
     const onsets = this.onsets.getOrInsert(note.host, []);
     const onset = onsets.at(-1);
     if (onset !== undefined && atMs - onset.lastMs < quietMs) onset.lastMs = atMs;

@@ -5,6 +5,7 @@ import { sentencesOf } from '../../../protocol/reasons/answer-lines.ts';
 import type { Cause } from '../../../protocol/reasons/cause.ts';
 import type { WhyAnswer } from '../answers.ts';
 import { findEvidence } from '../evidence/program-evidence.ts';
+import type { OutsideEvent } from '../facts/outside-events.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import type { Try } from '../facts/try-log.ts';
 import { findProblems } from '../observations/difference.ts';
@@ -100,7 +101,11 @@ export function withEvidence(facts: RunFacts, symptom: Symptom, healthy: readonl
   const events = facts.events.all.filter((one) => one.what !== '' && !facts.isSetUp(one) && one.atMs <= toMs);
   const causes = [...answer.trigger, ...(answer.enabledBy ?? [])].flatMap(({ event }) => event ?? []);
   const firstMs = Math.min(...causes.filter(({ kind }) => kind !== 'traffic').map(({ atMs }) => atMs));
-  const sinceMs = Number.isFinite(firstMs) ? firstMs : events.find(({ atMs }) => atMs <= symptom.onsetMs)?.momentMs;
+  const before = events.filter(({ atMs }) => atMs <= symptom.onsetMs);
+  // Workloads that start one after the other, and then their traffic, come after the first request too.
+  const isOfStart = (one: OutsideEvent) =>
+    one.kind === 'traffic' ? facts.events.isSteady(one) : one.kind === 'change' && one.what.startsWith('create ');
+  const sinceMs = Number.isFinite(firstMs) ? firstMs : (before.find((one) => !isOfStart(one)) ?? before[0])?.momentMs;
   const found = findEvidence(facts, {
     sinceMs,
     triggerMs: answer.trigger[0]?.event?.atMs,

@@ -26,6 +26,7 @@ import { explainOutage, explainStall } from './faults.ts';
 import { explainAbsentHost, explainReturnedHost } from './host-packets.ts';
 import { blameOnset } from './onsets.ts';
 import { explainInNetwork, explainLoss } from './packets.ts';
+import { explainLostPeer } from './peers.ts';
 import { formatRough, nameOf } from './phrases.ts';
 import { explainAwaited, explainUnserving, promptMs, suspectAt } from './pods.ts';
 import { routed, serviceOf, targetOf } from './routes.ts';
@@ -199,6 +200,8 @@ function explainInProgram(
     const said = sayCause(pastCauses.notPassedOn(workload, refusal.why), refusal.service, `, and ${outcome}`, last);
     return chain(reached, said, explainProxyRefusal(facts, run, refusal.service, last.atMs) ?? suspect);
   }
+  const lost = explainLostPeer(facts, tried, pod, hop, isAnswered ? last.atMs : undefined);
+  if (lost !== undefined) return chain(reached, lost);
   // A program of a user does not tell which request a call is for.
   const own = entryAt(facts.tries.ownCalls.get(hop.to) ?? [], isAnswered ? last.atMs : endedMs)?.call;
   if (own !== undefined && own.endedMs >= hop.atMs && own.endedMs < endedMs)

@@ -9,9 +9,10 @@ import { exitCodeOf } from '../../cli/shared/exit-codes.ts';
 import { captureOutput } from '../../cli/shared/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
 import type { WhyAnswer } from '../../replay/why/answers.ts';
+import type { RequestIncident } from '../../replay/why/incidents.ts';
 import type { SettingsAnswer } from '../../replay/why/settings/setting-words.ts';
 
-/** Returns a function that gives the answer with settings, or else the first, and the lines of the story's file. */
+/** Returns a function that gives the answer with settings, or else the first, with all incidents and the lines of the story's file. */
 export function storyAsker() {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-asked-'));
   const file = join(folder, 'story.yaml');
@@ -21,7 +22,7 @@ export function storyAsker() {
   return async (
     story: object,
     ...args: string[]
-  ): Promise<WhyAnswer & { settings: SettingsAnswer; lines: string[] }> => {
+  ): Promise<WhyAnswer & { settings: SettingsAnswer; lines: string[]; incidents: RequestIncident[] }> => {
     const text = stringify({ name: 'a test', cluster: { nodes: 2 }, ...story }, { aliasDuplicateObjects: false });
     writeFileSync(file, text);
     const code = await runTroupe(['run', file, '--quiet', '--record', trace]);
@@ -30,6 +31,6 @@ export function storyAsker() {
     expect(await runTroupe(['trace', 'why', trace, '--json', ...args]), output.err).toBe(0);
     const { incidents = [], answers } = JSON.parse(output.out);
     const all = [...incidents, ...answers];
-    return { ...(all.find(({ settings }) => settings) ?? all[0]), lines: text.split('\n') };
+    return { ...(all.find(({ settings }) => settings) ?? all[0]), lines: text.split('\n'), incidents };
   };
 }

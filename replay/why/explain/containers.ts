@@ -17,6 +17,7 @@ import { editsOf, editsOfPod, eventOf, explainEdits, explainEvent, markWrite, ty
 import { chain, type Explanation, inRole, leadsOn, noExplanation, say, witnessed } from './explanation.ts';
 import { explainDeadNode, explainDeletedNode, explainSilentNode, faultsIn } from './faults.ts';
 import { settingOf } from './fields.ts';
+import { explainBrokenConnection } from './peers.ts';
 import { at, describeContainer, nameOf } from './phrases.ts';
 import { eventsOfRun, explainFailedProbe, type ProbeName } from './probes.ts';
 import { explainCreation, explainSlowServer, loadFactors, loweredBy, runsAt, sumOf } from './servers.ts';
@@ -124,7 +125,8 @@ function explainOwnEnd(facts: RunFacts, course: PodCourse, run: ContainerRun, at
   const exited = say([code, run.name, course], `${text}${printed}.`, run.ended);
   const edited = injected ? explainEvent(facts, injected) : edits;
   if (leadsOn(edited)) return chain(exited, edited);
-  return chain(exited, explainOwnCall(facts, run, atMs) ?? explainFullDisk(facts, run, atMs));
+  const broken = run.ended && explainBrokenConnection(facts, run, run.ended);
+  return chain(exited, broken ?? explainOwnCall(facts, run, atMs) ?? explainFullDisk(facts, run, atMs));
 }
 
 /** Finds the edits that gave a program the flaw that ended it. A pod that was replaced in time can have had it too. */

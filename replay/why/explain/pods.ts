@@ -37,6 +37,7 @@ import {
 import { explainDeadNode, explainOutage, explainSilentNode, explainStall } from './faults.ts';
 import { settingOf, settingsOf } from './fields.ts';
 import { explainRestartedHost } from './host-outages.ts';
+import { explainClosedPort } from './peers.ts';
 import { at, describeContainer, formatRough, nameOf } from './phrases.ts';
 import { explainFailedProbe } from './probes.ts';
 import { explainCreation, runsAt, runsOf } from './servers.ts';
@@ -94,10 +95,11 @@ export function explainUnserving(facts: RunFacts, course: PodCourse, atMs: numbe
   const owner = runs.findLast(({ ports }) => ports.includes(port));
   // While the container with the port serves, another one may be in the way, such as a proxy.
   const container = owner && (downMsOf(owner) <= atMs || (owner.listenedMs ?? 0) > atMs) ? owner.name : undefined;
-  return {
-    ...witnessed(findUnserving(facts, course, atMs, container), { atMs, uid, ...(container && { container }) }),
-    missing: course,
-  };
+  const found = findUnserving(facts, course, atMs, container);
+  const isRunning = owner !== undefined && container === undefined && endOf(owner) > atMs;
+  const closed = isRunning && !leadsOn(found) ? explainClosedPort(facts, course, owner, port, atMs) : undefined;
+  const why = closed && (leadsOn(closed) || found.links.length === 0) ? closed : found;
+  return { ...witnessed(why, { atMs, uid, ...(container && { container }) }), missing: course };
 }
 
 /** A container that is being stopped serves on until its preStop hook is over. */

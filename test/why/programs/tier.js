@@ -1,11 +1,14 @@
 // A server that calls UPSTREAM with its token, or without one checks the token. SCENE chooses a flaw.
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { connect } from 'node:net';
 
 const { UPSTREAM, SCENE, TOKEN = '' } = process.env;
 
 async function callUpstream() {
-  const answer = await fetch(`${UPSTREAM}?key=${TOKEN}`, { signal: AbortSignal.timeout(500) });
+  const answer = await fetch(`${UPSTREAM}?key=${TOKEN}`, {
+    signal: AbortSignal.timeout(SCENE === 'wait' ? 60_000 : 500),
+  });
   if (!answer.ok) throw new Error(`upstream said ${answer.status} to ${TOKEN}`);
 }
 
@@ -26,6 +29,16 @@ const server = createServer(async (request, response) => {
 });
 server.listen(80);
 process.on('SIGTERM', () => process.exit(0));
+
+// It gives up with its kept connection, but stays alive, as under a tool that watches its files.
+if (SCENE === 'give up' && UPSTREAM) {
+  const keep = () => {
+    const socket = connect(80, 'api', () => socket.on('close', () => server.close().closeAllConnections()));
+    socket.on('error', () => setTimeout(keep, 500)).resume();
+  };
+  keep();
+  setInterval(() => {}, 1000);
+}
 
 if (SCENE === 'block')
   setTimeout(() => {

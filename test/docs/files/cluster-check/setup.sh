@@ -1,1 +1,1 @@
-node "$CHECKOUT/test/docs/files/node-upgrades/print-dump.ts" > prod.json
+node "$CHECKOUT/test/docs/files/cluster-check/print-dump.ts" > prod.json

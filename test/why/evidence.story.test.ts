@@ -50,27 +50,30 @@ describe.skipIf(!canTrace)('the account of a program', () => {
     ]);
   });
 
-  test.each(['wait', ''])('has the lost node of a pod that it has waited for: %s', async (scene) => {
+  test('has the lost node of a pod that it has waited for', async () => {
     const story = [{ at: '15s', crash: { node: 'node-2' } }];
     const traffic = [{ name: 'users', to: 'http://web/', rate: '2/s', timeout: '1s', node: 'node-1' }];
-    const { incidents } = await ask({ ...tiers({ scene }), traffic, story }, '--no-prove');
+    const { incidents } = await ask({ ...tiers({ scene: 'wait' }), traffic, story }, '--no-prove');
     const ofUsers = incidents.find(({ targets }) => targets.includes('web'));
     expect(ofUsers?.trigger).toMatchObject([{ event: { kind: 'fault', atMs: 15_000 } }]);
     expect(textsOf(ofUsers?.mechanism)[0]).toMatch(/^web waited for api-\S+ on node-2, which did not answer\.$/);
   });
 
-  test('has the fault after which it has closed its port, and nothing of the calls of a rule', async () => {
-    const clients = { node: rule, count: 1, settleMs: 2000 };
-    const story = [{ at: '20s', crash: all('api') }];
-    const { incidents } = await ask({ ...tiers({ scene: 'give up' }), clients, story }, '--no-prove');
-    const first = incidents.find(({ targets }) => targets.includes('web'));
-    expect(first?.trigger).toMatchObject([{ event: { kind: 'fault', atMs: 20_000 } }]);
-    expect(textsOf(first?.mechanism).slice(0, 2)).toEqual([
-      expect.stringMatching(/^The program of web-\S+ closed its port 80 at 0:20\.0, but its container kept running/),
-      expect.stringMatching(/^Its connection to api-\S+ had broken \S+ before/),
-    ]);
-    expect(incidents.flatMap(sentencesOf).join('\n')).not.toContain('127.0.0.1');
-  });
+  test.each([{ crash: all('api') }, { reset: { between: [all('api'), all('web')] } }])(
+    'has the fault after which it has closed its port, and no call to a rule: %#',
+    async (fault) => {
+      const clients = { node: rule, count: 1, settleMs: 2000 };
+      const story = [{ at: '20s', ...fault }];
+      const { incidents } = await ask({ ...tiers({ scene: 'give up' }), clients, story }, '--no-prove');
+      const first = incidents.find(({ targets }) => targets.includes('web'));
+      expect(first?.trigger).toMatchObject([{ event: { kind: 'fault', atMs: 20_000 } }]);
+      expect(textsOf(first?.mechanism).slice(0, 2)).toEqual([
+        expect.stringMatching(/^The program of web-\S+ closed its port 80 at 0:20\.0, but its container kept running/),
+        expect.stringMatching(/^Its connection to api-\S+ had broken just before/),
+      ]);
+      expect(incidents.flatMap(sentencesOf).join('\n')).not.toContain('127.0.0.1');
+    },
+  );
 
   test('has a blocked event loop, for which a longer timeout is no remedy', async () => {
     const web = { container: { livenessProbe: { ...probe('/'), initialDelaySeconds: 3 } } };

@@ -12,7 +12,7 @@ import type { Hop, Try } from '../facts/try-log.ts';
 import { explainEvent } from './edits.ts';
 import { chain, type Explanation, say } from './explanation.ts';
 import { explainDeadNode, explainMessageFaults } from './faults.ts';
-import { at, formatRough, nameOf } from './phrases.ts';
+import { at, nameOf } from './phrases.ts';
 
 type OwnEntry = Call | ConnectionChange;
 
@@ -89,22 +89,16 @@ function hasFailedBefore(facts: RunFacts, { note: { host, failure, status } }: T
 }
 
 /**
- * Explains a request whose server has spent most of its time waiting for a pod that a fault had taken away. `hop` has
- * brought it there. Without an answer it may have queued behind earlier calls, as in a pool of connections.
+ * Explains an unanswered request whose server has spent most of its time waiting for a pod that a fault had taken away. `hop` has
+ * brought it there. It may have queued behind earlier calls, as in a pool of connections.
  */
-export function explainLostPeer(
-  facts: RunFacts,
-  tried: Try,
-  pod: PodCourse,
-  hop: Hop,
-  answeredMs: number | undefined,
-): Explanation | undefined {
+export function explainLostPeer(facts: RunFacts, tried: Try, pod: PodCourse, hop: Hop): Explanation | undefined {
   const fromMs = hop.arrivedMs ?? hop.atMs;
-  const toMs = answeredMs ?? tried.endedMs;
+  const toMs = tried.endedMs;
   for (const { entry, untilMs } of waitsOf(facts, hop.to)) {
     const endMs = Math.min(untilMs, toMs);
     const isMostOfIt = endMs - Math.max(entry.atMs, fromMs) > (toMs - fromMs) / 2;
-    if (!isMostOfIt || (answeredMs !== undefined && entry.atMs < fromMs)) continue;
+    if (!isMostOfIt) continue;
     for (const server of serversOf(facts, entry)) {
       const lost = explainLostPod(facts, hop.to, server, endMs);
       if (lost.cause === undefined || hasFailedBefore(facts, tried, lost.cause.atMs)) continue;
@@ -132,8 +126,13 @@ export function explainBrokenConnection(
       (one) => one?.kind === 'fault' && isJustBefore(one, broken.atMs),
     );
     if (server === undefined || fault === undefined) continue;
-    const text = `Its connection to ${nameOf(server)} had broken ${formatRough(atMs - broken.atMs)} before.`;
-    return chain(say(['call', 'broken', server], text, seenIn(broken)), explainEvent(facts, fault));
+    const text = `Its connection to ${nameOf(server)} had broken just before.`;
+    // Of the inputs of one fault, only the first may have its name.
+    const named = facts.events.all.find(({ what, momentMs }) => what !== '' && momentMs === fault.momentMs);
+    return chain(
+      say(['call', 'broken', server], text, seenIn(broken)),
+      explainEvent(facts, fault.what === '' ? named : fault),
+    );
   }
   return undefined;
 }

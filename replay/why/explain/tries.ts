@@ -200,7 +200,7 @@ function explainInProgram(
     const said = sayCause(pastCauses.notPassedOn(workload, refusal.why), refusal.service, `, and ${outcome}`, last);
     return chain(reached, said, explainProxyRefusal(facts, run, refusal.service, last.atMs) ?? suspect);
   }
-  const lost = explainLostPeer(facts, tried, pod, hop, isAnswered ? last.atMs : undefined);
+  const lost = isAnswered ? undefined : explainLostPeer(facts, tried, pod, hop);
   if (lost !== undefined) return chain(reached, lost);
   // A program of a user does not tell which request a call is for.
   const own = entryAt(facts.tries.ownCalls.get(hop.to) ?? [], isAnswered ? last.atMs : endedMs)?.call;

@@ -7,7 +7,10 @@ import { flag, input, option, under } from '../shared/cli-command.ts';
 /** The options. */
 export const drillArgs = under('drill', {
   story: input(
-    option('STORY', "Starts this story's cluster, runs the story, and ends with its verdict (docs/reference/drills.md)"),
+    option(
+      'STORY',
+      "Starts this story's cluster, runs the story, and ends with its verdict (docs/reference/drills.md)",
+    ),
   ),
   variant: option('NAME', 'Runs a variant of the story, such as fixed'),
   hide: flag("Hides the story's explanations and its timeline until the end, and shows only alerts"),

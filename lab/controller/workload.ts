@@ -176,7 +176,9 @@ function readWorkloadText(file: string): string {
     return readTextFile(file);
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
-    throw new InputError([{ file, what: error.what, fix: 'give a file with steps, as in docs/reference/controller-tests.md' }]);
+    throw new InputError([
+      { file, what: error.what, fix: 'give a file with steps, as in docs/reference/controller-tests.md' },
+    ]);
   }
 }
 

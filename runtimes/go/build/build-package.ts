@@ -33,7 +33,8 @@ const editsVersion = 5;
 /** The mark of a binary has room for so many paths. */
 const namedFilesMax = 20;
 
-const realProcess = 'run it as a real process, with troupe up or troupe test controller (docs/reference/controller-tests.md)';
+const realProcess =
+  'run it as a real process, with troupe up or troupe test controller (docs/reference/controller-tests.md)';
 
 /** Returns the binary of the main package in a folder. @throws InputError if it cannot be built */
 export function buildGoPackage(folder: string): BuiltFile {

@@ -16,12 +16,14 @@ function supply({ isChanged = true, isCached = true, takesChanged = false }) {
   // Consent lasts as long as the process, so each case has an image of its own.
   const name = `consent-${++imageCount}:1`;
   const imageWith = (text: string) => writeFiles(join(folder, text), { version: text });
-  const read = readLinuxModule(imageWith('old'), name);
+  // The dates of its files are a part of an image, so it is written once.
+  const old = imageWith('old');
+  const read = readLinuxModule(old, name);
   const gone = { linux: { ...read.linux!, digest: `sha256:${'0'.repeat(64)}` } };
   const recorded = { ...read, ...(!isCached && gone), isRecorded: true as const };
   const header = { cluster: { addons: [recorded] } } as unknown as TraceHeader;
   expect(() => checkConsent([recorded])).toThrow('do not run in a sandbox');
-  const args = ['--addon', `linux:${name}=${imageWith(isChanged ? 'new' : 'old')}`];
+  const args = ['--addon', `linux:${name}=${isChanged ? imageWith('new') : old}`];
   const addons = supplyAddons(header, args, () => takesChanged).cluster?.addons ?? [];
   checkConsent(addons);
   return addons[0]?.hash === recorded.hash ? 'recorded' : 'new';

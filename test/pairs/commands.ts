@@ -155,8 +155,9 @@ export const commands = {
   async explore(one) {
     const story = writeStory(one, { assume: ['dropped-client', 'dropped-expectations', 'no-subject'] });
     const printed = await one.troupe(['lab', 'explore', story, '--runs', '1', '--jobs', '1', '--no-shrink']);
-    // The search leaves the steps out, so a claim that a step has removed something may check nothing. It must not fail.
-    expect(printed).not.toMatch(/the step has had its effect(?!" checked nothing)/);
+    // The search leaves the steps out, so a claim that a step has removed something may check nothing, or be named as ignored.
+    // It must not fail.
+    expect(printed).not.toMatch(/(?<!than the story: )the step has had its effect(?!" checked nothing)/);
   },
 
   // The runner and three hosts with their agents, in virtual time.

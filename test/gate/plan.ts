@@ -37,6 +37,8 @@ export interface PlanInput {
 
 /** How long a file with a list of cases runs, unless it is near and there is time to spare. */
 const listSeconds = 20;
+/** How many times slower a machine may be than the one on which the files were timed. */
+const slownessMax = 3;
 
 /** Returns the plan of a tier. Both tiers run at once, and each derives its plan from the same order. */
 export function planTier(tier: LongTier, input: PlanInput): TierPlan {
@@ -55,7 +57,8 @@ export function planTier(tier: LongTier, input: PlanInput): TierPlan {
   if (tier === 'stories') return { files, deadlineMs };
   // Live tests can take all cores, so they leave the end to the stories that must run.
   const alwaysSeconds = sum(ordered.filter(({ reason }) => reason === 'always').map(({ seconds }) => seconds));
-  return { files, deadlineMs: deadlineMs - alwaysSeconds * 1000 };
+  const withMargin = Math.min(slownessMax * alwaysSeconds, secondsLeft / 2);
+  return { files, deadlineMs: deadlineMs - Math.max(alwaysSeconds, withMargin) * 1000 };
 }
 
 /** Returns whether a file starts when its turn comes. It needs a margin, since the machine is busier than when it was measured. */

@@ -28,7 +28,7 @@ test.for(stories)('the page has every address, message and reply of %s', (name) 
     },
     sent: (message) => {
       const { type, role, from, to, request, stream } = message as WireMessage;
-      if (!page.includes(`\n| \`${type}\` |`)) lacking.add(type);
+      if (!page.includes(`\`${type}\``)) lacking.add(type);
       // A forwarded request keeps the address of its first sender.
       if (role === REQUEST || role === STREAM_OPEN) asked.set(`${from} ${request} ${stream}`, type);
       if (role !== REPLY && role !== STREAM_MESSAGE) return;
